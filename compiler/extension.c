@@ -208,7 +208,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries,
 	  .yield_to_backend = traffic_yield_retries, .describe = describe_retries, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-retry-on", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 8, .field = "retryOn", .read = backends_read_retry_on,
-	  .in_rules_since = 9, .in_policies_since = 9, .describe = describe_retry_on, .find_obstacle = obstacle_of_backend_setting },
+	  .in_rules_since = 9, .in_policies_since = 9, .describe = describe_retry_on, .find_obstacle = obstacle_of_retry_on },
 	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size,
 	  .compare_operations = diff_body_size },
 	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden,

@@ -3,6 +3,7 @@
 #include "compiler/lint/bypass.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
+#include "compiler/setting/backends.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/http/route.h"
@@ -71,9 +72,19 @@ static bool use_states_exception(const struct rule_use *use)
 				continue;
 			const struct json *value = setting_source(use->m, other, use->row).at;
 
-			if (value != use->value && json_first(value))
+			if (value != use->value && setting_has_entries(value))
 				return true;
 		}
+	return false;
+}
+
+/* Returns whether the value, or that member of it, may state the exception from another rule that
+ * lint/bypass.h asks for. */
+static bool use_avoids_bypass(const struct rule_use *use, const char *member)
+{
+	vec_foreach (const struct model_rule *, other, &use->m->rules)
+		if (other != use->rule && json_path(other->place.at, use->row->field, member, NULL))
+			return bypass_is_exception(use->op, use->row->field, member);
 	return false;
 }
 
@@ -111,9 +122,13 @@ const char *obstacle_of_forward_token(const struct rule_use *use)
 
 const char *obstacle_of_headers(const struct rule_use *use)
 {
-	if (!json_first(use->value))
-		return "the headers of a rule add to those of the API; list a header under remove to drop it";
-	return json_get(use->value, "response") ? NULL : obstacle_of_backend_setting(use);
+	if (setting_has_entries(json_get(use->value, "response")))
+		return NULL;
+	if (setting_has_entries(use->value))
+		return obstacle_of_backend_setting(use);
+	if (use_states_exception(use) || use_avoids_bypass(use, "request"))
+		return NULL;
+	return "it names no header, and those of the API and of earlier rules still apply; list a header under remove to drop it";
 }
 
 const char *obstacle_of_identification(const struct rule_use *use)
@@ -137,16 +152,6 @@ const char *obstacle_of_limits(const struct rule_use *use)
 	       "but note that limits in rules count each operation separately";
 }
 
-/* Returns whether the rule's ranges may state an exception from those of another rule, as
- * lint/bypass.h asks for. */
-static bool ranges_are_exception(const struct rule_use *use)
-{
-	vec_foreach (const struct model_rule *, other, &use->m->rules)
-		if (other != use->rule && json_get(other->place.at, use->row->field))
-			return bypass_is_exception(use->op, use->row->field, NULL);
-	return false;
-}
-
 const char *obstacle_of_ranges(const struct rule_use *use)
 {
 	const struct source_ranges *own = use->op->contract.source_ranges;
@@ -154,10 +159,21 @@ const char *obstacle_of_ranges(const struct rule_use *use)
 	const bool is_wider = source_ranges_contain(own, api) && !source_ranges_contain(api, own);
 
 	if (!is_wider || use->replaces_value || !setting_source(use->m, NULL, use->row).at ||
-		ranges_are_exception(use) || use_states_exception(use))
+		use_avoids_bypass(use, NULL) || use_states_exception(use))
 		return NULL;
 	return "the API's ranges are narrower, and still apply; "
 	       "to admit more addresses to an operation, move those ranges to a first rule for \"*\"";
+}
+
+const char *obstacle_of_retry_on(const struct rule_use *use)
+{
+	const char *obstacle = obstacle_of_backend_setting(use);
+
+	/* compile_check_retry_on refuses the same in a rule. */
+	if (obstacle || !use->rule->is_route || backends_are_retried(use->op, use->op->production))
+		return obstacle;
+	return operation_text(
+		use, "has no retries; set retries to 1 or more, or remove the setting");
 }
 
 const char *obstacle_of_tool(const struct rule_use *use)

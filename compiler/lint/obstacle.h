@@ -30,6 +30,7 @@ const char *obstacle_of_headers(const struct rule_use *use);
 const char *obstacle_of_identification(const struct rule_use *use);
 const char *obstacle_of_limits(const struct rule_use *use);
 const char *obstacle_of_ranges(const struct rule_use *use);
+const char *obstacle_of_retry_on(const struct rule_use *use);
 const char *obstacle_of_tool(const struct rule_use *use);
 const char *obstacle_of_validation(const struct rule_use *use);
 

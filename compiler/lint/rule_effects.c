@@ -85,25 +85,40 @@ static void outcome_add(struct arena *a, struct vec *to, struct outcome outcome)
 	vec_add(a, to, copy);
 }
 
+/* Returns the counterpart in `whole` of a map's member or of a list's entry, or NULL. */
+static const struct json *part_get(const struct json *whole, const struct json *part)
+{
+	if (json_key(part))
+		return json_get(whole, json_key(part));
+	json_foreach (entry, whole)
+		if (json_equal(entry, part))
+			return entry;
+	return NULL;
+}
+
 /* Returns the place of the value at p if it is replaced in all outcomes, or else that of its first
- * such member. The result has no value if there is none. */
+ * such part. The result has no value if there is none. */
 static struct place replaced_part_find(struct reader *r, struct place p, const struct vec *outcomes)
 {
+	size_t i = 0;
+
 	if (value_is_replaced(p.at, outcomes))
 		return p;
-	if (!json_is_object(p.at))
-		return (struct place){ 0 };
-	json_foreach (member, p.at) {
+	json_foreach (part, p.at) {
+		const struct place at =
+			json_key(part) ? place_member(r, p, part) : place_element(r, p, i++, part);
 		struct vec inner = { 0 };
 
+		if (!setting_has_entries(part))
+			continue;
 		vec_foreach (const struct outcome *, o, outcomes)
 			outcome_add(r->a, &inner,
-				(struct outcome){ json_get(o->remainder, json_key(member)),
-					json_get(o->merged, json_key(member)) });
-		const struct place part = replaced_part_find(r, place_member(r, p, member), &inner);
+				(struct outcome){
+					part_get(o->remainder, part), part_get(o->merged, part) });
+		const struct place replaced = replaced_part_find(r, at, &inner);
 
-		if (part.at)
-			return part;
+		if (replaced.at)
+			return replaced;
 	}
 	return (struct place){ 0 };
 }
@@ -146,7 +161,8 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 		return true;
 	}
 	/* An empty value is the way to drop a guard on purpose, even before a later rule. */
-	if ((c->row->levels & SETTING_HAS_GUARDS) && value_is_empty(use.value) &&
+	if ((c->row->levels & SETTING_HAS_GUARDS) && c->row->merge != MERGE_BY_NAME &&
+		value_is_empty(use.value) &&
 		(use.replaces_value || guards_are_declared(use.op, c->row)))
 		return false;
 	const struct json *remainder = own->value;

@@ -78,10 +78,10 @@ static const struct json *value_remainder(struct arena *a, const struct setting_
 	return json_len(rest) == json_len(weak) ? weak : rest;
 }
 
-static bool value_has_entries(const struct json *v)
+bool setting_has_entries(const struct json *v)
 {
 	json_foreach (member, v)
-		if (value_has_entries(member))
+		if (setting_has_entries(member))
 			return true;
 	return v && !json_is_object(v) && !json_is_array(v);
 }
@@ -90,12 +90,12 @@ static bool value_has_entries(const struct json *v)
 static const struct json *entries_remainder(struct arena *a, const struct setting_row *row,
 	const struct json *weak, const struct json *strong)
 {
-	if (!strong || !value_has_entries(weak))
+	if (!strong || !setting_has_entries(weak))
 		return weak;
 	const struct json *rest =
 		row->remainder(a, &(struct setting_pair){ weak, .strong = strong });
 
-	return value_has_entries(rest) ? rest : NULL;
+	return setting_has_entries(rest) ? rest : NULL;
 }
 
 static void origin_add(struct arena *a, const struct setting_row *row, struct setting_origin weak,

@@ -47,6 +47,9 @@ struct setting_origin {
 struct vec setting_origins(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
+/* Returns whether the value has anything but empty maps and lists. It may be NULL. */
+bool setting_has_entries(const struct json *v);
+
 /* Returns the merged value of those sources, or NULL if there is none. */
 const struct json *setting_own_value(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);

@@ -135,6 +135,17 @@ static void a_setting_needs_only_one_operation_on_which_it_has_an_effect(void **
 			"[0].retries: is replaced by a later rule for \"*\"" },
 		{ X("respond: {}") ALL("respond: {status: 503}"), "[0].respond: is replaced" },
 		{ X("scopes: []") ALL("scopes: [a]"), "[0].scopes: is replaced" },
+		{ X("headers: {response: {set: {A: a}}}") TAG("headers: {response: {set: {B: b}}}"),
+			"" },
+		{ X("headers: {response: {set: {A: a, B: b}}}")
+				TAG("headers: {response: {remove: [b]}}"),
+			"[0].headers.response.set.B: has no" },
+		{ X("headers: {request: {remove: [A, B]}}")
+				TAG("headers: {request: {set: {B: b}}}"),
+			"[0].headers.request.remove[1]: has no" },
+		{ X("headers: {request: {remove: [A, B]}, response: {}}")
+				TAG("headers: {request: {remove: [B]}}"),
+			"" },
 		{ X("claims: {a: [b]}") TAG("claims: {a: [b], c: [d]}"), "" },
 		{ X("validation: {requests: enforce}") TAG("validation: {responses: none}"), "" },
 		{ X("validation: {requests: enforce, responses: none}") TAG(
@@ -166,6 +177,14 @@ static void a_setting_that_meets_an_obstacle_gets_a_warning(void **state UNUSED)
 		{ "/x: {put: {}, get: {}}",
 			"mcp: {enabled: true}, " RULES("{match: PUT /x, tool: {name: a}}"),
 			"[0].tool" BECAUSE "PUT /x is not a tool" },
+		{ PATHS(MOCKED), RULES(X("headers: {request: {set: {A: a}}}")),
+			"[0].headers" BECAUSE },
+		{ PATHS(MOCKED), RULES(X("headers: {response: {set: {A: a}}}")), "" },
+		{ PATHS(MOCKED), RULES(X("preserveHost: true")), "[0].preserveHost" BECAUSE },
+		{ PATHS(""), RULES(ALL("headers: {response: {set: {A: a}}}") X("headers: {}")),
+			"[1].headers" BECAUSE "it names no header" },
+		{ PATHS(""), RULES(X("open: true, forwardToken: true")),
+			"[0].forwardToken" BECAUSE },
 		{ PATHS(""), RULES(X("validation: {}")), "[0].validation" BECAUSE },
 		{ PATHS(""), "rateLimits: [a], " RULES(X("open: true, rateLimits: []")),
 			"[0].rateLimits" BECAUSE
@@ -196,6 +215,9 @@ static void the_idioms_of_the_manual_get_no_warning(void **state UNUSED)
 		{ PATHS(""), RULES(X("scopes: [a], hidden: true")) },
 		{ PATHS(""), RULES(X("backendPath: /a") TAG("hidden: true")) },
 		{ PATHS(""), RULES(ALL("tool: {enabled: false}")) },
+		{ "'/f/{p}': {get: {}}, /f/*: {get: {}}",
+			RULES("{match: 'GET /f/{p}', headers: {request: {set: {A: a}}}}, "
+			      "{match: GET /f/*, headers: {request: {}}}") },
 		{ PATHS(""), ALLOW("10.0.0.0/8") ", " RULES(
 				     TAG(ALLOW("10.1.0.0/16")) X(ALLOW("0.0.0.0/0"))) },
 		{ "/x: {get: {}, head: {}}",
@@ -221,6 +243,9 @@ static void the_fields_of_routes_are_checked_like_rules(void **state UNUSED)
 		{ ROUTES(A("rateLimits: [a]") BELOW_A("rateLimits: []")), "" },
 		{ ROUTES(A("rateLimits: [a]") B("rateLimits: [], backendPath: /a/b/*")), "" },
 		{ ROUTES(A("validation: {requests: none}")), "" },
+		{ ROUTES(A("headers: {request: {set: {A: a}}}") BELOW_A("headers: {}")), "" },
+		{ ROUTES(A("retryOn: [503], retries: 1")), "" },
+		{ ROUTES(A("retryOn: [503]")), "routes[0].retryOn: " },
 		{ ROUTES(A("retries: 1")) RULES(ALL("retries: 2")),
 			"operations[0].retries: has no effect, because the own fields of routes" },
 		{ ROUTES(A("scopes: [a]")) RULES(ALL("open: true")),
