@@ -2,11 +2,11 @@
 
 #include <string.h>
 
+#include "compiler/lint/matches.h"
 #include "compiler/lint/rule_effects.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/policy/attached.h"
 #include "compiler/setting/backends.h"
-#include "compiler/setting/rule.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -127,7 +127,7 @@ void compile_check_fields(struct reader *whole, const struct vec *models)
 
 	/* An operation with errors may be missing from its model. */
 	if (whole->diagnostics->errors == 0)
-		rules_check_matches(models);
+		matches_check(models);
 	if (models->n > 1 && first->routes.n > 0)
 		reader_refuse(whole, "InvalidRoute", place_get(whole, first->fields, "routes"),
 			"cannot be combined with %zu documents; make an API for each document, or a separate API for the routes",

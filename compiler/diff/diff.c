@@ -17,7 +17,7 @@
 #include "compiler/diff/tools.h"
 #include "compiler/document/openapi.h"
 #include "compiler/extension.h"
-#include "compiler/setting/rule.h"
+#include "compiler/lint/matches.h"
 #include "gateway/core/cors.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -405,7 +405,7 @@ static struct vec models_read(
 			vec_add(a, &models, m);
 	}
 	if (ret->errors == 0)
-		rules_check_matches(&models);
+		matches_check(&models);
 	return models;
 }
 

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "compiler/levels.h"
-#include "compiler/openapi/spelling.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
@@ -11,14 +10,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-#define TAG_PREFIX "tag:"
 #define MATCH_ALL "*"
-#define MATCH_FORMS "an operationId, \"GET /path\", \"/prefix/*\", \"tag:NAME\" or \"*\""
 
 enum {
 	/* The first version of the gateway's settings format that supports MATCH_ALL. */
 	MATCH_ALL_STAGE_VERSION = 3,
-	MAX_LISTED_ROUTES_BYTES = 1000,
 };
 
 /* ---- reading ---- */
@@ -38,8 +34,7 @@ char *rule_route_shape(struct arena *a, const char *text)
 	return arena_printf(a, "%.*s %s", (int)n, text, contract_template_shape(a, path));
 }
 
-/* Returns the template of a match that is a path with a final wildcard, or NULL. */
-static const char *prefix_parse(struct arena *a, const char *text)
+const char *rule_prefix_parse(struct arena *a, const char *text)
 {
 	const char *template = text && *text == '/' ? model_path_template(a, text) : NULL;
 	struct err ignored;
@@ -57,8 +52,7 @@ bool rule_configures_tool(const struct model_rule *rule)
 	       json_get(tool, "description");
 }
 
-/* Returns a field of the rule that only a rule for single operations may have, or NULL. */
-static const char *rule_find_narrow_field(const struct model_rule *rule)
+const char *rule_find_narrow_field(const struct model_rule *rule)
 {
 	static const char *const fields[] = { "security", "signIn", "backendPath" };
 
@@ -81,26 +75,27 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	rule->is_optional = json_get_bool(rule->place.at, "optional", false);
 	if (json_is_object(match.at)) {
 		rule->resolved = m->base_path ? json_get(match.at, m->base_path) : NULL;
-		rule->prefix = prefix_parse(r->a, json_get_str(match.at, "prefix"));
+		rule->prefix = rule_prefix_parse(r->a, json_get_str(match.at, "prefix"));
 		rule->is_optional = json_get_bool(match.at, "optional", false);
 		return true;
 	}
 	if (str_empty(text))
-		return reader_refuse(r, "InvalidRule", match, "is missing; write " MATCH_FORMS);
+		return reader_refuse(
+			r, "InvalidRule", match, "is missing; write " RULE_MATCH_FORMS);
 	if (str_eq(text, MATCH_ALL)) {
 		rule->is_for_all = true;
 		stage_need_raise(&m->need, MATCH_ALL_STAGE_VERSION,
 			arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
 		return true;
 	}
-	if (str_starts(text, TAG_PREFIX)) {
-		rule->tag = text + strlen(TAG_PREFIX);
+	if (str_starts(text, RULE_TAG_PREFIX)) {
+		rule->tag = text + strlen(RULE_TAG_PREFIX);
 		return true;
 	}
 	/* Earlier releases accepted an optional rule with any fields for a prefix, and ignored it.
 	 * If a prefix cannot have them, the rule must neither apply nor make the API invalid. */
 	if (!rule->is_optional || !rule_find_narrow_field(rule))
-		rule->prefix = prefix_parse(r->a, text);
+		rule->prefix = rule_prefix_parse(r->a, text);
 	if (rule->prefix)
 		return true;
 	/* The text is a route if it has a shape, and otherwise an operationId. */
@@ -226,7 +221,7 @@ bool rules_open_all(const struct model *m)
 
 /* ---- matching ---- */
 
-static const char *route_of(struct arena *a, enum method method, const char *template)
+const char *rule_route_text(struct arena *a, enum method method, const char *template)
 {
 	return arena_printf(a, "%s %s", method_name(method), template);
 }
@@ -239,9 +234,7 @@ static bool list_has(const struct json *list, const char *text)
 	return false;
 }
 
-/* Returns whether the rule may admit further callers. Both values of signIn may: one replaces the
- * gateway's credentials, and the other skips the service. */
-static bool rule_opens(const struct model_rule *rule)
+bool rule_opens(const struct model_rule *rule)
 {
 	return json_is_true(json_get(rule->place.at, "open")) ||
 	       json_get(rule->place.at, "signIn") || json_get(rule->place.at, "security");
@@ -285,8 +278,9 @@ void rules_match(struct model *m, struct model_operation *op)
 		rule_add_operation(&m->reader, &op->route->rule, op);
 	if (m->rules.n == 0)
 		return;
-	const char *route = route_of(a, op->method, op->template);
-	const char *shape = route_of(a, op->method, contract_template_shape(a, op->template));
+	const char *route = rule_route_text(a, op->method, op->template);
+	const char *shape =
+		rule_route_text(a, op->method, contract_template_shape(a, op->template));
 
 	vec_foreach (struct model_rule *, rule, &m->rules)
 		if (rule_selects(rule, op, route, shape))
@@ -323,156 +317,7 @@ bool rules_are_equal(const struct model_operation *x, const struct model_operati
 	return rules_are_kept(x, y) && rules_are_kept(y, x);
 }
 
-/* ---- all documents ---- */
-
-/* Returns the operation's tag, operationId or route if `match` was probably meant as that, or
- * NULL. */
-static const char *operation_suggestion(
-	struct arena *a, const struct model *m, const struct model_operation *op, const char *match)
-{
-	const char *route = route_of(a, op->method, op->template);
-
-	json_foreach (tag, op->tags)
-		if (json_is_str(tag)) {
-			const char *text = arena_printf(a, TAG_PREFIX "%s", json_str(tag));
-
-			if (word_is_close(match, text) || str_eq(match, json_str(tag)))
-				return text;
-		}
-	/* Accept a prefix, because FastAPI's operationIds are the function's name followed by the
-	 * path and method. */
-	if (op->operation_id &&
-		(word_is_close(match, op->operation_id) || str_starts(op->operation_id, match)))
-		return op->operation_id;
-	/* The route may be misspelt, lack its method, or include the base path. */
-	if (word_is_close(match, route) || str_eq(match, op->template) ||
-		str_eq(match, arena_printf(a, "%s %s%s", method_name(op->method),
-				      m->base_path ? m->base_path : "", op->template)))
-		return route;
-	return NULL;
-}
-
-static const char *match_remedy(struct arena *a, const struct vec *models, const char *match)
-{
-	if (prefix_parse(a, match))
-		return arena_printf(a,
-			"leave out the base path, or add a route with path: %.200s to take those calls from a wider path.",
-			match);
-	vec_foreach (const struct model *, m, models)
-		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (const struct model_operation *, op, &p->operations) {
-				const char *meant = operation_suggestion(a, m, op, match);
-
-				if (meant)
-					return arena_printf(a, "did you mean \"%.200s\"?", meant);
-			}
-	return "write " MATCH_FORMS ", and leave out the base path.";
-}
-
-/* Adds a note if rule i opens operations of several documents. A `match` has no base path, so its
- * author may have meant only one of them. */
-static void opening_note(const struct vec *models, size_t i)
-{
-	struct model *first = models->at[0];
-	const struct model_rule *rule = first->rules.at[i];
-	struct reader *r = &first->reader;
-	size_t n_documents = 0;
-	struct str routes;
-
-	if (rule->is_for_all || !rule_opens(rule))
-		return;
-	str_init(&routes, r->a, MAX_LISTED_ROUTES_BYTES);
-	vec_foreach (const struct model *, m, models) {
-		const struct model_rule *own = m->rules.at[i];
-		const struct model_operation *op =
-			own->operations.n > 0 ? own->operations.at[0] : NULL;
-
-		if (op)
-			str_addf(&routes, "%s%s %.200s%.200s", n_documents++ > 0 ? ", " : "",
-				method_name(op->method), m->base_path, op->template);
-	}
-	if (n_documents > 1)
-		vec_add(r->a, &r->diagnostics->notes,
-			arena_printf(r->a,
-				"%s opens operations of %zu documents (%s); to open only one, match an operationId that the others lack",
-				rule->place.path, n_documents, routes.ptr));
-}
-
-/* Refuses backendPath unless rule i names one operation. Joined operations count as one. */
-static void backend_path_check_match(const struct vec *models, size_t i)
-{
-	struct model *first = models->at[0];
-	const struct model_rule *rule = first->rules.at[i];
-	const struct place p = place_get(&first->reader, rule->place, "backendPath");
-	size_t n_matches = 0, n_twins = 0;
-
-	if (!p.at)
-		return;
-	vec_foreach (const struct model *, m, models) {
-		const struct model_rule *own = m->rules.at[i];
-
-		n_matches += own->operations.n;
-		vec_foreach (const struct model_operation *, op, &own->operations)
-			n_twins += op->twins.n;
-	}
-	if (rule_group_kind(rule) || rule->is_for_all || n_matches > 1 + n_twins)
-		reader_refuse(&first->reader, "InvalidRule", p,
-			"needs a rule for exactly one operation; match a \"METHOD /path\" or an operationId that no other operation has");
-}
-
-/* Reports a match with a star that is no prefix, and whose author expects it to be a pattern. Even
- * an optional rule is reported, because the operations that it means are not protected. */
-static void pattern_report(struct reader *r, const struct model_rule *rule)
-{
-	const struct place match = place_get(r, rule->place, "match");
-	const char *remedy =
-		prefix_parse(r->a, json_str(match.at))
-			? arena_printf(r->a,
-				  "a rule for a prefix cannot set %s, so write a route, or a rule for each operation",
-				  rule_find_narrow_field(rule))
-			: "write a prefix such as \"/admin/*\" without a method, or give the operations a tag and write \"tag:NAME\"";
-	const char *text = arena_printf(r->a,
-		"\"%.200s\" matches no operation, because * is not a pattern here; %s",
-		json_str(match.at), remedy);
-
-	if (rule->is_optional)
-		reader_warn(r, "InvalidRule", match, "%s", text);
-	else
-		reader_refuse(r, "OperationNotFound", match, "%s", text);
-}
-
-void rules_check_matches(const struct vec *models)
-{
-	struct model *first = models->n > 0 ? models->at[0] : NULL;
-	const char *remedy = NULL;
-
-	/* Each model has its own copy of the API's rules, in the same order. */
-	for (size_t i = 0; first && i < first->rules.n; i++) {
-		const struct model_rule *rule = first->rules.at[i];
-		const struct place match = place_get(&first->reader, rule->place, "match");
-		size_t n_matches = 0;
-
-		opening_note(models, i);
-		backend_path_check_match(models, i);
-		vec_foreach (const struct model *, m, models)
-			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
-		if (n_matches > 0 || str_empty(json_str(match.at)))
-			continue;
-		if (!rule->is_for_all && !rule->prefix && strchr(json_str(match.at), '*')) {
-			pattern_report(&first->reader, rule);
-			continue;
-		}
-		if (rule->is_optional)
-			continue;
-		/* A suggestion costs a pass over all operations, so only the first rule gets one.
-		 */
-		remedy = remedy ? "correct it."
-				: match_remedy(first->reader.a, models, json_str(match.at));
-		reader_refuse(&first->reader, "OperationNotFound", match,
-			"\"%.200s\" matches no operation; %s If only some releases have the operation, set optional: true",
-			json_str(match.at), remedy);
-	}
-}
+/* ---- resolving ---- */
 
 static int routes_compare(const void *x, const void *y)
 {
@@ -503,7 +348,8 @@ static struct json *match_resolve(struct arena *a, const struct vec *models, siz
 		struct vec routes = { 0 };
 
 		vec_foreach (const struct model_operation *, op, &rule->operations)
-			vec_add(a, &routes, arena_dup(a, route_of(a, op->method, op->template)));
+			vec_add(a, &routes,
+				arena_dup(a, rule_route_text(a, op->method, op->template)));
 		if (routes.n == 0 || !m->base_path)
 			continue;
 		qsort(routes.at, routes.n, sizeof(void *), routes_compare);

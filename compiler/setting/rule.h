@@ -10,6 +10,9 @@
 
 #include "compiler/openapi/model.h"
 
+#define RULE_TAG_PREFIX "tag:"
+#define RULE_MATCH_FORMS "an operationId, \"GET /path\", \"/prefix/*\", \"tag:NAME\" or \"*\""
+
 enum {
 	RULES_MAX = 256,
 };
@@ -17,6 +20,19 @@ enum {
 /* Normalizes a route, so "GET /items/{id}/" becomes "GET /items/{}". Returns NULL if the text is
  * not a method and a path. */
 char *rule_route_shape(struct arena *a, const char *text);
+
+/* Returns the template of a match that is a path with a final wildcard, or NULL. */
+const char *rule_prefix_parse(struct arena *a, const char *text);
+
+/* Returns a field of the rule that only a rule for single operations may have, or NULL. */
+const char *rule_find_narrow_field(const struct model_rule *rule);
+
+/* Returns a route as a match names it, such as "GET /items/{id}". */
+const char *rule_route_text(struct arena *a, enum method method, const char *template);
+
+/* Returns whether the rule may admit further callers. Both values of signIn may: one replaces the
+ * gateway's credentials, and the other skips the service. */
+bool rule_opens(const struct model_rule *rule);
 
 /* Checks the names and the combination of the settings of a rule or a route. */
 void rule_check_settings(struct model *m, const struct model_rule *rule);
@@ -39,10 +55,6 @@ void rules_match(struct model *m, struct model_operation *op);
 
 /* Returns whether the rules give both operations the same settings. */
 bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);
-
-/* Refuses each rule that matches no operation of any model, unless the rule is optional. Adds
- * a note for each rule that opens operations of several models. */
-void rules_check_matches(const struct vec *models);
 
 /* Returns a copy of the fields in which each `match` is resolved, or NULL if `fields` is NULL. */
 struct json *rules_resolve(struct arena *a, const struct json *fields, const struct vec *models);
