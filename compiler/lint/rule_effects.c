@@ -4,7 +4,6 @@
 
 #include "compiler/lint/guards.h"
 #include "compiler/lint/obstacle.h"
-#include "compiler/setting/merge.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -17,7 +16,7 @@ struct sources {
 
 /* The check of one row of the table of settings. */
 struct row_check {
-	struct arena *a;
+	struct arena *a; /* freed after the row, because many rules can match many operations */
 	const struct vec *models;
 	const struct setting_row *row;
 	struct map sources; /* struct sources *, by operation */
@@ -44,9 +43,12 @@ static const struct sources *sources_get(
 
 	if (s)
 		return s;
+	struct model scratch = *m;
+
+	scratch.reader.a = c->a;
 	s = arena_alloc(c->a, sizeof(*s));
-	s->origins = setting_origins(m, op, c->row);
-	s->merged = setting_own_value(m, op, c->row);
+	s->origins = setting_origins(&scratch, op, c->row);
+	s->merged = setting_own_value(&scratch, op, c->row);
 	map_set(c->a, &c->sources, MAP_KEY(key), s);
 	return s;
 }
@@ -225,7 +227,8 @@ static void setting_check(struct row_check *c, size_t i)
 				    &fate))
 				return;
 	}
-	const struct place replaced = replaced_part_find(r, p, &fate.outcomes);
+	const struct place replaced =
+		replaced_part_find(&(struct reader){ .a = c->a }, p, &fate.outcomes);
 
 	if (fate.obstacle && replaced.at == p.at)
 		reader_warn(r, "InvalidRule", p, "has no effect, because %s", fate.obstacle);
@@ -238,7 +241,8 @@ void rule_effects_check(const struct vec *models)
 	const struct model *first = models->n > 0 ? models->at[0] : NULL;
 
 	for (size_t k = 0; first && k < first->n_settings; k++) {
-		struct row_check c = { first->reader.a, models, .row = &first->settings[k] };
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct row_check c = { a, models, .row = &first->settings[k] };
 
 		for (size_t i = 0; c.row->field && i < first->rules.n + first->routes.n; i++)
 			setting_check(&c, i);
