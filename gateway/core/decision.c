@@ -27,9 +27,11 @@ void decision_forget_refusal(struct decision *d)
 	d->token = NULL;
 	d->issuer = NULL;
 	d->is_opaque = false;
-	*v = (struct verdict){
-		.api = v->api, .path = v->path, .operation = v->operation, .cors = v->cors
-	};
+	*v = (struct verdict){ .api = v->api,
+		.path = v->path,
+		.operation = v->operation,
+		.cors = v->cors,
+		.routed_path = v->routed_path };
 }
 
 bool decision_accepts(const struct decision *d, enum scheme_type type, size_t *ret)
