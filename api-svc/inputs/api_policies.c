@@ -22,6 +22,11 @@ void api_policies_need(const struct inputs *in, struct needs *n)
 	need_input(n, KIND_API_POLICY, in->world->system_ns, ALL_NAMES);
 }
 
+bool api_policies_are_read(const struct inputs *in)
+{
+	return world_find(in->world, KIND_API_POLICY, in->world->system_ns, ALL_NAMES) != NULL;
+}
+
 const char *api_policies_correct_variable(
 	const struct inputs *in, const char *name, const char *value)
 {

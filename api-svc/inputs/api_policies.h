@@ -13,6 +13,9 @@ struct needs;
 
 void api_policies_need(const struct inputs *in, struct needs *n);
 
+/* Returns whether a round of reads has fetched what api_policies_need asks for. */
+bool api_policies_are_read(const struct inputs *in);
+
 /* Adds the policies to in->api.settings. An enforced policy that is invalid blocks the API's
  * rollouts, so that nothing is deployed without that policy. */
 void api_policies_read(struct inputs *in);

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/rollback_rules.h"
@@ -72,11 +73,14 @@ static void find_document(struct inputs *in, const char *map)
 			"ConfigMap \"%s\": its entry is not valid base64", map);
 }
 
-/* Adds the stub to in->definitions, as if a ConfigMap held it. */
+/* Adds the stub to in->definitions, as if a ConfigMap held it. Like a ConfigMap, it appears only
+ * after the first round of reads, because the scan is kept and must know the policies. */
 static void stub_add(struct inputs *in)
 {
 	const char *text = stub_text(in->arena, in->name);
 
+	if (!api_policies_are_read(in))
+		return;
 	in->definitions[in->n_documents++] = (struct definition){ names_stub(in->arena, in->name),
 		MERGED_ENTRY, text, strlen(text) };
 }
