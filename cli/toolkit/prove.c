@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -22,6 +23,7 @@ struct gateway {
 	struct arena *a;
 	const char *host;
 	const char *port;
+	const struct route_table *routes;
 };
 
 struct answer {
@@ -207,11 +209,26 @@ static bool answer_refuses_address(const struct answer *answer, enum method meth
 	       (method == METHOD_HEAD || strstr(answer->text, "\"code\":900805"));
 }
 
-static bool refuses_strangers(const struct gateway *g, const struct contract_api *api,
-	const struct contract_path *p, const struct contract_operation *op, struct err *err)
+/* Returns a request path that reaches p. Returns NULL if the gateway answers the example itself, or
+ * if a narrower path takes it, as /{code} does from a wildcard. */
+static const char *path_to_call(
+	const struct gateway *g, const struct contract_api *api, const struct contract_path *p)
 {
 	const char *path = arena_printf(g->a, "%s%s", example(g->a, api->base_path, p->template),
 		p->ending == PATH_ENDS_IN_SLASH ? "/" : "");
+	struct target target;
+	struct route route;
+	const char *why;
+
+	if (!target_read(g->a, span_of(path), &target, &why))
+		return path;
+	route_find(g->routes, &target, &route);
+	return (route.path && route.path != p) || route_is_health(&route, &target) ? NULL : path;
+}
+
+static bool refuses_strangers(const struct gateway *g, const struct contract_api *api,
+	const char *path, const struct contract_operation *op, struct err *err)
+{
 	const char *fault = api->transport.client_cert == CLIENT_CERT_MANDATORY ? "\"code\":900901"
 										: "\"code\":900902";
 	const char *method = method_name(op->method);
@@ -256,11 +273,14 @@ static bool prove_api(
 		for (size_t o = 0; o < api->paths[p].n_operations; o++) {
 			AUTO(arena_auto) struct arena *tmp = arena_new();
 			const struct contract_operation *op = &api->paths[p].operations[o];
-			struct gateway here = { .a = tmp, .host = g->host, .port = g->port };
+			const struct gateway here = { tmp, g->host, g->port, g->routes };
+			const char *path = path_to_call(&here, api, &api->paths[p]);
 
+			if (op->secured && !path)
+				continue;
 			/* Only http is spoken here. */
 			if (op->secured && api->transport.only != TRANSPORT_HTTPS &&
-				!refuses_strangers(&here, api, &api->paths[p], op, err))
+				!refuses_strangers(&here, api, path, op, err))
 				return false;
 			*(op->secured ? &ret->secured : &ret->open) += 1;
 		}
@@ -271,7 +291,7 @@ static bool prove_api(
 bool toolkit_prove(struct arena *a, const struct contract *c, const char *url, int wait_ms,
 	struct proof *ret, struct err *err)
 {
-	struct gateway g = { .a = a };
+	struct gateway g = { .a = a, .routes = route_table_new(a, c) };
 	struct proof proof = { 0 };
 
 	if (!read_url(&g, url, err) || !is_healthy(&g, wait_ms, err))
