@@ -187,6 +187,8 @@ static struct json *operation_json(struct arena *a, const struct operations_sour
 	struct json *json = json_format(a, "{'method':%s,'path':%s}", method, path);
 
 	json_set_str(a, json, "documentPath", str_eq(key, path) ? NULL : key);
+	if (op->route)
+		json_set_bool(a, json, "route", true);
 	json_set_str(a, json, "summary", summary(a, in_document));
 	json_set_str(a, json, "description",
 		from->includes_search_text ? description(a, in_document) : NULL);

@@ -136,6 +136,7 @@ spec:
                       summary: {type: string, description: The operation's summary in the document.}
                       tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The operation's tags in the document.}
                       fields: {type: string, description: "The names of parameters and properties, separated by spaces and used for searching."}
+                      route: {type: boolean, description: "The operation is one method of a route, and is not in the document."}
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
                       sandbox: {type: boolean, description: The operation has a backend for sandbox keys.}
                       tool: {type: string, description: "The operation's name as an MCP tool, if it is one."}

@@ -172,6 +172,11 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
 }
 
+bool operation_is_route(const struct json *operation)
+{
+	return json_get_bool(operation, "route", false);
+}
+
 const char *operation_document_path(const struct json *operation)
 {
 	const char *key = json_get_str(operation, "documentPath");

@@ -119,6 +119,9 @@ bool entry_is_absent(const struct entry *e);
 /* Returns whether both entries have the same title and version. */
 bool entries_are_namesakes(const struct entry *x, const struct entry *y);
 
+/* Returns whether an item of entry.operations is a method of a route, which no document has. */
+bool operation_is_route(const struct json *operation);
+
 /* Returns the key that an item of entry.operations has in the document's paths. */
 const char *operation_document_path(const struct json *operation);
 

@@ -293,7 +293,8 @@ static void security_rewrite(struct rewrite *r, struct json *document)
 	paths_clear_security(r, json_sub(a, document, "paths"));
 	json_remove(document, "security");
 	json_foreach (operation, r->entry->operations)
-		operation_set_security(r, document, operation);
+		if (!operation_is_route(operation))
+			operation_set_security(r, document, operation);
 	json_set(a, owner, key, json_len(r->schemes) > 0 ? r->schemes : NULL);
 }
 

@@ -246,7 +246,8 @@ void site_impact(struct txn *t)
 		const char *method = json_get_str(o, "method");
 		const char *path = json_get_str(o, "path");
 
-		if (method && path && !document_has(document, method, operation_document_path(o)))
+		if (method && path && !operation_is_route(o) &&
+			!document_has(document, method, operation_document_path(o)))
 			json_add(removed,
 				json_format(t->arena, "{'method':%s,'path':%s,'callers':%j}",
 					method, path,

@@ -138,7 +138,8 @@ function servedOperations(root, api) {
 	const withRequestPath = operation => ({...operation, documentPath: operation.path, path: operation.path.replace(/[#?].*/, '')})
 	const written = new Map(operationsOf(root, root.paths).map(operation => [operationKey(operation), withRequestPath(operation)]))
 	if (!api.operations.length) return [...written.values()].map(operation => ({...operation, enforced: {security: api.security}}))
-	const served = new Map(api.operations.map(operation => [operationKey(operation), {security: operation.open ? [] : api.security, ...operation}]))
+	const served = new Map(api.operations.filter(operation => !operation.route)
+		.map(operation => [operationKey(operation), {security: operation.open ? [] : api.security, ...operation}]))
 	return [...new Set([...written.keys(), ...served.keys()])].filter(key => served.has(key)).map(key => {
 		const enforced = served.get(key)
 		return {method: enforced.method, path: enforced.path, documentPath: enforced.documentPath, item: {}, written: {}, title: enforced.summary ?? enforced.path, ...written.get(key), enforced}

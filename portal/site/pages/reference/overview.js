@@ -9,12 +9,13 @@ import {apiHeading, counted, limitScope, limitText, operationName, waysText} fro
 import {agentsView} from './agents.js'
 import {object, text} from './document.js'
 import {columns, externalDocs} from './operation.js'
+import {routesView} from './routes.js'
 
 const operationList = operations => el('ul', {class: 'found'}, operations.map(operation =>
 	el('li', {}, el('a', {href: operation.url}, operationName(operation), operation.title !== operation.path && el('span', {class: 'soft'}, operation.title)))))
 
-function contents({operations, groups, isSmall}) {
-	if (!operations.length) return [el('h2', {}, 'Operations'), soft('They are listed as soon as a gateway serves the API.')]
+function contents({operations, groups, isSmall}, api) {
+	if (!operations.length) return !api.operations.length && [el('h2', {}, 'Operations'), soft('They are listed as soon as a gateway serves the API.')]
 	if (isSmall) return groups.map(group => [el('h2', {}, group.title), markdown(group.tag.description, {level: 3}), operationList(group.operations)])
 	return [el('h2', {}, 'Operations'), el('ul', {class: 'tags'}, groups.map(group =>
 		el('li', {}, el('a', {href: group.url}, group.title), el('span', {class: 'soft'}, counted(group.operations.length, 'operation')))))]
@@ -43,7 +44,7 @@ function aboutFacts({api, root}) {
 		['Contact', contacts.length > 0 && contacts.map(contact => el('div', {}, contact))],
 		['Licence', text(license?.name) && link(text(license.url), license.name)],
 		['Terms', text(termsOfService) && link(termsOfService, /^http/.test(termsOfService) ? 'Terms of service' : termsOfService)],
-		['Download', [root.paths && [el('a', {href: store(`/apis/${api.id}/swagger`), download: `${api.title}-${api.version}.json`}, 'OpenAPI document'), ' · '],
+		['Download', [Object.keys(object(root.paths)).length > 0 && [el('a', {href: store(`/apis/${api.id}/swagger`), download: `${api.title}-${api.version}.json`}, 'OpenAPI document'), ' · '],
 			el('a', {href: portal(`/apis/${api.id}/markdown`)}, 'Markdown')]],
 		['Namespace', api.namespace],
 		['Image', api.digest && el('code', {}, api.digest)],
@@ -52,7 +53,7 @@ function aboutFacts({api, root}) {
 
 export function overviewView(context) {
 	const card = (name, content) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), el('div', {class: 'inside'}, content))
-	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], [contents(context.outline), agentsView(context)],
+	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], [contents(context.outline, context.api), routesView(context.api), agentsView(context)],
 		[context.access.view(), hasPlans(context.api.plans) && card('Plans', planList(context.api.plans)), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
 }
 
