@@ -251,7 +251,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1, OF_DOCUMENT },
 	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1, OF_DOCUMENT },
 	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS,
-	  .remainder = validation_remainder, .find_obstacle = obstacle_of_validation },
+	  .remainder = validation_remainder, .find_obstacle = obstacle_of_validation, .describe = describe_validation },
 	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .since = 4, .read = validation_check_json_types, OF_DOCUMENT },
 	{ "x-wso2-cors", ROOT | POLICY | SETTING_MERGES_TO_FIELD, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT,
 	  .as_field = cors_as_field,

@@ -1,6 +1,7 @@
 #include "api-svc/status/summary.h"
 
 #include "api-svc/portal/scopes.h"
+#include "api-svc/status/route_summary.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
@@ -63,6 +64,7 @@ static void operation_add(
 static struct json *summary_of(struct arena *a, const struct inputs *in, const struct contract *c)
 {
 	struct summary s = { a, json_object(a), json_object(a), json_object(a), 0 };
+	struct json *summary;
 
 	for (size_t i = 0; i < c->n_issuers; i++)
 		name_add(a, s.securities, c->issuers[i].security);
@@ -74,10 +76,12 @@ static struct json *summary_of(struct arena *a, const struct inputs *in, const s
 			for (size_t k = 0; k < api->paths[i].n_operations; k++)
 				operation_add(&s, api, &api->paths[i].operations[k]);
 	}
-	return json_prune(json_format(a,
+	summary = json_prune(json_format(a,
 		"{'security':%s,'openOperations':%d,'validation':%s,'limits':%s,'unrestrictedScopes':%s}",
 		names_text(a, s.securities), s.n_open, names_text(a, s.modes),
 		names_text(a, s.limits), scopes_unrestricted(in, c, scopes_portal_securities(in))));
+	route_summary_add(a, c, summary);
+	return summary;
 }
 
 void summary_record(

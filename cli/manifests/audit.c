@@ -5,6 +5,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/portal/scopes.h"
+#include "api-svc/status/route_summary.h"
 #include "cli/manifests/declared.h"
 #include "compiler/explain/lines.h"
 #include "gateway/core/auth/authorization.h"
@@ -269,6 +270,16 @@ static void scopes_note(const struct audit *audit, const struct explained *x, st
 	}
 }
 
+static void route_note(struct arena *a, const struct explained *x, struct json *notes)
+{
+	const bool is_unvalidated = x->compiled && route_evades_validation(x->api, x->compiled);
+
+	if (x->op->route)
+		json_add_str(a, notes,
+			arena_printf(a, "route %s%s", x->op->route->name,
+				is_unvalidated ? ", which is not validated" : ""));
+}
+
 /* Returns the document's state in the portal, or "" if the API's status has none. */
 static const char *state_find(const struct inputs *in, const char *base_path)
 {
@@ -287,6 +298,7 @@ void audit_extend(void *arg, const struct explained *subject, struct json *opera
 
 	if (!audit->core)
 		core_load(audit, subject->contract);
+	route_note(a, subject, cells.notes);
 	if (subject->compiled && !operation_lacks_sign_in(subject->api, subject->compiled)) {
 		json_foreach (name, json_get(operation, "securities"))
 			security_add(audit, subject, json_str(name), &cells);

@@ -38,6 +38,8 @@ static void candidates_add(
 
 		if (!m || ret->errors > 0)
 			return;
+		if (m->is_stub)
+			continue;
 		c->name = strrchr(name, '#') ? strrchr(name, '#') + 1 : name;
 		c->api = v->ref.name;
 		c->api_has_other_documents = in->n_documents > 1;

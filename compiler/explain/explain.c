@@ -57,6 +57,7 @@ static void call_route(
 	if (!target_read(a, ret->verdict.routed_path, &target, &why))
 		return;
 	route_find(routes, &target, &ret->route);
+	route_fall_through(routes, &target, ret->method, &ret->route);
 	if (ret->verdict.operation)
 		verdict_set_forward(a, c, &ret->route, span_of(query), &ret->verdict);
 }
@@ -78,7 +79,10 @@ static const char *refusal_text(
 		return arena_printf(a, "%s is %s", call->route.path->template,
 			is_removed ? "removed by an overlay" : "hidden");
 	if (v->refusal == REFUSAL_NO_PATH)
-		return arena_printf(a, "no path of the document matches %.*s",
+		return arena_printf(a, "no %s matches %.*s",
+			call->route.api && call->route.api->has_only_routes
+				? "route"
+				: "path of the document",
 			(int)call->route.rest.n, call->route.rest.at);
 	if (v->refusal == REFUSAL_NO_METHOD && v->path)
 		return arena_printf(
@@ -120,6 +124,7 @@ static void operation_add(const struct explain_question *q, struct explained x,
 
 	x.op = op;
 	x.compiled = compiled;
+	json_set_str(a, entry, "route", op->route ? op->route->name : NULL);
 	json_set_bool(a, entry, "open",
 		compiled && !op->secured && compiled->sign_in != SIGN_IN_REQUIRED);
 	json_set(a, entry, "securities", securities_list(a, x.contract, compiled));

@@ -81,6 +81,8 @@ static const char *origin_text(const struct line_writer *w, const struct setting
 	if (o->policy)
 		return arena_printf(w->a, "APIPolicy %s, %s", o->policy,
 			o->is_default ? "default" : "override");
+	if (o->rule && o->rule->is_route)
+		return o->rule->place.path;
 	if (o->rule)
 		return arena_printf(w->a, "%s, %s", o->rule->place.path,
 			value_text(w->a, json_get(o->rule->place.at, "match")));
@@ -468,6 +470,33 @@ void describe_forward_token(const struct line_writer *w, const struct setting_ro
 		withheld_tokens_add(w);
 }
 
+void describe_validation(const struct line_writer *w, const struct setting_row *row)
+{
+	if (!w->subject->op->route)
+		describe_value(w, row);
+	else if (setting_merge(w->subject->m, NULL, row).value)
+		line_add(w, row->field, "none", "a route has no schemas");
+}
+
+/* Adds the defaults of an API without a document, unless a field or a policy replaces them. */
+static void stub_defaults_add(const struct line_writer *w)
+{
+	static const struct {
+		const char *setting;
+		const char *value;
+	} defaults[] = { { "x-apim-errors", "problem" }, { "x-apim-encoded-slashes", "true" },
+		{ "x-apim-encoded-semicolons", "true" } };
+	struct model *m = w->subject->m;
+
+	for (size_t i = 0; m->is_stub && i < ARRAY_LEN(defaults); i++) {
+		const struct setting_row *row = setting_row_get(m, defaults[i].setting);
+
+		if (!setting_merge(m, NULL, row).value)
+			line_add(
+				w, row->field, defaults[i].value, "the default without a document");
+	}
+}
+
 /* Adds the settings that do not come from a field of the API. */
 static void others_add(const struct line_writer *w)
 {
@@ -480,10 +509,13 @@ static void others_add(const struct line_writer *w)
 		subject->op->hooks.request, subject->op->hooks.response,
 		subject->m->hooks.response };
 	const size_t n_request_hooks = 2; /* they come first in `hooks` */
+	const bool has_schemas = !subject->op->route;
 
-	if (subject->settings->validate_requests && modes.requests == VALIDATION_COMPATIBLE)
+	if (has_schemas && subject->settings->validate_requests &&
+		modes.requests == VALIDATION_COMPATIBLE)
 		line_add(w, "validation", "requests: on", "apim-config, enableRequestValidation");
-	if (subject->settings->validate_responses && modes.responses == VALIDATION_COMPATIBLE)
+	if (has_schemas && subject->settings->validate_responses &&
+		modes.responses == VALIDATION_COMPATIBLE)
 		line_add(w, "validation", "responses: on", "apim-config, enableResponseValidation");
 	for (size_t i = 0; i < ARRAY_LEN(hooks); i++)
 		if (hooks[i])
@@ -544,11 +576,13 @@ static void backends_add(const struct line_writer *w)
 
 struct json *explained_lines(const struct explained *subject)
 {
+	const struct model_route *route = subject->op->route;
 	struct reader *r = &subject->m->reader;
 	const struct line_writer w = { r->a, subject, r, { .path = "", .at = r->root },
 		json_array(r->a) };
 
-	line_add(&w, "operation", subject->op->id, place_text(&w, subject->op->place));
+	line_add(&w, route ? "route" : "operation", route ? route->name : subject->op->id,
+		place_text(&w, subject->op->place));
 	if (!subject->compiled) {
 		line_add(&w, "hidden", "true", source_text(&w, subject->op, "x-apim-hidden", ""));
 		return w.lines;
@@ -562,6 +596,7 @@ struct json *explained_lines(const struct explained *subject)
 		else if (row->field)
 			describe_value(&w, row);
 	}
+	stub_defaults_add(&w);
 	others_add(&w);
 	if (!subject->compiled->fixed_response)
 		backends_add(&w);

@@ -37,6 +37,7 @@ void describe_headers(const struct line_writer *w, const struct setting_row *row
 void describe_breaker(const struct line_writer *w, const struct setting_row *row);
 void describe_sign_in(const struct line_writer *w, const struct setting_row *row);
 void describe_authorization(const struct line_writer *w, const struct setting_row *row);
+void describe_validation(const struct line_writer *w, const struct setting_row *row);
 void describe_forward_token(const struct line_writer *w, const struct setting_row *row);
 void describe_limits(const struct line_writer *w, const struct setting_row *row);
 const char *describe_limit(const struct line_writer *w, const char *name);

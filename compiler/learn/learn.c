@@ -11,6 +11,7 @@
 #include "compiler/learn/correction.h"
 #include "compiler/learn/unknown_call.h"
 #include "compiler/learn/unshare.h"
+#include "compiler/openapi/template.h"
 #include "gateway/core/http/slashes.h"
 #include "gateway/core/refusal.h"
 #include "lib/base/arena.h"
@@ -65,6 +66,7 @@ struct learner {
 struct learner *learner_new(struct model *m)
 {
 	struct learner *l = arena_alloc(m->reader.a, sizeof(*l));
+	struct vec documented = { 0 };
 
 	*l = (struct learner){
 		.a = m->reader.a,
@@ -72,9 +74,14 @@ struct learner *learner_new(struct model *m)
 		.resources = resources_index(&m->reader),
 		.copies = json_array(m->reader.a),
 	};
-	vec_foreach (const struct model_path *, p, &m->paths)
+	vec_foreach (struct model_path *, p, &m->paths) {
+		if (p->is_route)
+			continue;
+		vec_add(l->a, &documented, p);
 		vec_foreach (struct model_operation *, op, &p->operations)
 			map_set(l->a, &l->operations, span_of(op->id), op);
+	}
+	m->paths = documented;
 	return l;
 }
 
@@ -419,6 +426,14 @@ static struct vec corrections_select(struct learner *l)
 
 /* ---- lines ---- */
 
+static bool path_is_of_route(const struct model *m, const char *path)
+{
+	vec_foreach (const struct model_route *, route, &m->routes)
+		if (template_covers(route->template, path))
+			return true;
+	return false;
+}
+
 /* Adds a note for a call that the gateway could not route. Returns false if the call is outside the
  * document's base path. */
 static bool refused_path_read(
@@ -434,6 +449,8 @@ static bool refused_path_read(
 	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;
 	path += strlen(base);
+	if (path_is_of_route(l->model, *path ? path : "/"))
+		return true;
 	if (needs_encoded_slashes)
 		note_add(l->a, &l->violations,
 			(struct proposal){ "the path had an encoded slash",

@@ -21,7 +21,7 @@ void mcp_backend_check_operations(struct model *m)
 	if (!has_endpoint)
 		reader_refuse(&m->reader, "InvalidSetting",
 			place_get(&m->reader, m->mcp->place, "server"),
-			"is backend, but the API does not serve POST %s; add that operation to the document, or set mcp.path",
+			"is backend, but the API does not serve POST %s; add that operation or a route for exactly that path, or set mcp.path",
 			m->mcp->path);
 }
 

@@ -87,8 +87,10 @@ static void list_check(struct model *m)
 		total_bytes += bytes;
 	}
 	if (!largest)
-		reader_warn(r, "NoTools", m->mcp->place,
-			"no operation is a tool; set tool.enabled in a rule of spec.operations");
+		reader_warn(r, "NoTools", m->mcp->place, "no operation is a tool; %s",
+			m->is_stub
+				? "routes never are, so add a document, or set mcp.server to backend"
+				: "set tool.enabled in a rule of spec.operations");
 	else if (total_bytes > MCP_MAX_LIST_BYTES || m->mcp->tools.n > MCP_MAX_TOOLS)
 		reader_refuse(r, "LimitExceeded", m->mcp->place,
 			"the list of tools exceeds %d tools or %d bytes, and the largest is \"%s\" with %zu bytes; disable tools in spec.operations",

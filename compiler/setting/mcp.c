@@ -97,6 +97,14 @@ static void source_check(struct reader *r, struct place p)
 		value_refuse(r, t.description, "a text");
 }
 
+static bool rule_selects_route(const struct model_rule *rule)
+{
+	vec_foreach (const struct model_operation *, op, &rule->operations)
+		if (op->route)
+			return true;
+	return false;
+}
+
 void tool_rules_check(struct model *m)
 {
 	struct reader *r = &m->reader;
@@ -117,6 +125,9 @@ void tool_rules_check(struct model *m)
 			reader_refuse(r, "InvalidRule", p,
 				"can only be {enabled: false} with \"*\", because each new operation would be a tool, too; "
 				"write one rule for each operation");
+		else if (rule_selects_route(rule))
+			reader_refuse(r, "InvalidRule", p,
+				"cannot apply to a route, because a tool needs a documented operation; remove it");
 		else if (rule->operation_id && !rule->shape && rule->operations.n > 1)
 			reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
 				"\"%.100s\" is the operationId of several operations; write \"METHOD /path\" to make one of them a tool",
@@ -154,5 +165,5 @@ bool tool_is_enabled(struct model *m, const struct model_operation *op)
 {
 	const struct json *enabled = tool_setting_read(m, op).enabled.at;
 
-	return enabled ? json_is_true(enabled) : op->method == METHOD_GET;
+	return !op->route && (enabled ? json_is_true(enabled) : op->method == METHOD_GET);
 }

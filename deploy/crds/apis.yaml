@@ -931,6 +931,8 @@ spec:
                     openOperations: {type: integer, description: How many operations need no credentials.}
                     validation: {type: string, description: The request validation modes in use. The value "cluster" means that enableRequestValidation applies.}
                     limits: {type: string, description: The rate limits of the API and of its operations.}
+                    routes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The routes, each with its methods if it lists any."}
+                    unvalidatedRoutes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The routes whose calls are not validated, although the API or a policy asks for validation."}
                     unrestrictedScopes: {type: string, description: The scopes that rules require and that the portal grants to every subscriber.}
                 portal:
                   type: object

@@ -35,6 +35,10 @@ static bool documents_replace(
 	struct json *maps = json_object(a);
 	struct vec documents = { 0 };
 
+	if (names.n == 0)
+		return err_set(err, ERR_INVALID,
+			"API \"%s\" has no document; compare two versions of its manifest with apictl diff OLD NEW",
+			ref_of(v->api).name);
 	if (names.n != paths->n)
 		return err_set(err, ERR_INVALID,
 			"API \"%s\" has %zu document%s; give one --from-file for each, in the order of its spec",

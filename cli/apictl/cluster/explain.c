@@ -59,23 +59,55 @@ static void cell_add(struct arena *a, struct table *t, const char *text)
 	table_add(a, t, cell);
 }
 
+static const struct {
+	const char *title;
+	const char *setting;
+} columns[] = { { "SECURITY", "security" }, { "SCOPES", "scopes" }, { "CLAIMS", "claims" },
+	{ "VALIDATION", "validation" }, { "LIMITS", "rateLimits" } };
+
+static bool cells_are_equal(struct arena *a, const struct json *x, const struct json *y)
+{
+	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
+		if (!str_eq(explain_values(a, x, columns[i].setting, ""),
+			    explain_values(a, y, columns[i].setting, "")))
+			return false;
+	return true;
+}
+
+/* Returns whether the operation is of a route that needs only one row, because no rule sets one of
+ * its methods apart. */
+static bool route_is_uniform(struct arena *a, const struct json *operations, const struct json *op)
+{
+	const char *route = json_get_str(op, "route");
+
+	json_foreach (other, route ? operations : NULL)
+		if (str_eq(json_get_str(other, "route"), route) && !cells_are_equal(a, op, other))
+			return false;
+	return route != NULL;
+}
+
 static void operations_print(struct cli *cli, const struct json *operations)
 {
-	static const struct {
-		const char *title;
-		const char *setting;
-	} columns[] = { { "SECURITY", "security" }, { "SCOPES", "scopes" }, { "CLAIMS", "claims" },
-		{ "VALIDATION", "validation" }, { "LIMITS", "rateLimits" } };
 	struct table t = { .columns = 1 + ARRAY_LEN(columns) };
 	struct arena *a = cli->arena;
+	struct json *printed_routes = json_array(a);
 
 	table_add(a, &t, "CALL");
 	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
 		table_add(a, &t, columns[i].title);
 	json_foreach (op, operations) {
-		cell_add(a, &t,
-			arena_printf(
-				a, "%s %s", json_get_str(op, "method"), json_get_str(op, "path")));
+		const char *route = json_get_str(op, "route");
+
+		if (route && json_has_str(printed_routes, route))
+			continue;
+		if (route_is_uniform(a, operations, op)) {
+			json_add_str(a, printed_routes, route);
+			cell_add(a, &t, arena_printf(a, "route %s", route));
+		} else {
+			cell_add(a, &t,
+				arena_printf(a, "%s %s", json_get_str(op, "method"),
+					json_get_str(op, "path")));
+		}
 		for (size_t i = 0; i < ARRAY_LEN(columns); i++)
 			cell_add(a, &t, explain_values(a, op, columns[i].setting, "-"));
 	}

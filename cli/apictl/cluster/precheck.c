@@ -6,6 +6,7 @@
 #include "cli/apictl/cluster/document.h"
 #include "cli/apictl/cluster/publish.h"
 #include "compiler/document/overlay.h"
+#include "compiler/document/stub.h"
 #include "compiler/policy/policy.h"
 #include "compiler/toolkit.h"
 #include "gateway/core/contract/setting.h"
@@ -87,8 +88,8 @@ static bool policies_add(struct cli *cli, struct api *api, struct err *err)
 	return true;
 }
 
-static bool documents_check(struct arena *a, const struct api *api, const struct vec *documents,
-	const struct vec *overlays, struct err *err)
+static bool documents_check(struct arena *a, const char *name, const struct api *api,
+	const struct vec *documents, const struct vec *overlays, struct err *err)
 {
 	struct toolkit_document *texts = arena_alloc(a, (documents->n + 1) * sizeof(*texts));
 	struct toolkit_scan scan;
@@ -96,8 +97,14 @@ static bool documents_check(struct arena *a, const struct api *api, const struct
 
 	vec_foreach (const struct document *, d, documents)
 		texts[n++] = *d->whole;
-	if (n == api->definitions.n)
+	if (api->has_only_routes) {
+		const char *stub = stub_text(a, name);
+
+		texts[n++] =
+			(struct toolkit_document){ .name = "", .text = stub, .n = strlen(stub) };
+	} else if (n == api->definitions.n) {
 		overlays_apply(a, overlays, texts, &api->definitions);
+	}
 	/* With spec.image, the operator does not compile the documents, so they are only
 	 * scanned. */
 	(api->image ? toolkit_scan : toolkit_check_inputs)(a,
@@ -120,5 +127,5 @@ bool precheck_api(struct cli *cli, const struct json *body, const struct json *l
 
 	return spec_check(cli->arena, body, live, &api, err) &&
 	       overlays_get(cli, live, &overlays, err) && policies_add(cli, &api, err) &&
-	       documents_check(cli->arena, &api, documents, &overlays, err);
+	       documents_check(cli->arena, ref_of(body).name, &api, documents, &overlays, err);
 }

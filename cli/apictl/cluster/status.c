@@ -124,6 +124,7 @@ static void add_problems(struct cli *cli, struct table *t, const struct json *ap
 		if (!r->title || status_check(ref_of(api).kind, api, r).state != CHECK_FAILED)
 			continue;
 		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
+			json_path(api, "spec", "definition", NULL) &&
 			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
 			detail = arena_printf(cli->arena,
 				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
@@ -183,6 +184,21 @@ static void add_scopes(struct arena *a, struct table *t, const struct json *api)
 	table_add(a, t, "note");
 	table_add(a, t, "");
 	table_add(a, t, arena_printf(a, PORTAL_UNRESTRICTED_SCOPES, scopes));
+}
+
+/* Adds a row with the routes that one member of status.summary lists, if there are any. */
+static void add_routes(struct arena *a, struct table *t, const struct json *api, const char *member,
+	const char *title)
+{
+	const char *text = NULL;
+
+	json_foreach (route, json_path(api, "status", "summary", member, NULL))
+		text = text ? arena_printf(a, "%s; %s", text, json_str(route)) : json_str(route);
+	if (!text)
+		return;
+	table_add(a, t, title);
+	table_add(a, t, "");
+	table_add(a, t, text);
 }
 
 static void add_backends(struct cli *cli, struct table *t, const struct json *api)
@@ -250,6 +266,8 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		table_add(cli->arena, t, "");
 		table_add(cli->arena, t, json_str(url));
 	}
+	add_routes(cli->arena, t, api, "routes", "routes");
+	add_routes(cli->arena, t, api, "unvalidatedRoutes", "unvalidated");
 	add_membership(cli->arena, t, status);
 	if (str_eq(json_get_str(reconciling, "reason"), REASON_MOVING))
 		add_row(cli, t, "moving", reconciling, NULL);

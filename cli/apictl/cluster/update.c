@@ -13,6 +13,10 @@ static bool same_number(
 {
 	if (documents == definitions)
 		return true;
+	if (definitions == 0)
+		return err_set(err, ERR_INVALID,
+			"API \"%s\" has only routes; to give it a document, set spec.definition in its manifest",
+			args->name);
 	return err_set(err, ERR_INVALID,
 		"API \"%s\" has %zu document%s, but %zu --from-file %s given; give all documents in "
 		"the order of the API's spec, or use apictl add with --override",

@@ -290,6 +290,48 @@ test_each_command_accepts_the_kind_before_the_name() {
 	(cd "$TMP" && "$apictl" diff api/ api/.)
 }
 
+test_routes_are_named_without_a_document() {
+	cat >"$TMP/routes.yaml" <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: shop}
+spec:
+  security: [jobs]
+  backends: [{url: "http://orders:8000"}]
+  validation: {requests: enforce}
+  routes:
+    - {path: /api/*, backendPath: /v1/*}
+    - {path: /api/products/*, methods: [GET], open: true, backendPath: /v1/products/*}
+    - {path: /files/*, methods: [GET, PUT]}
+  operations: [{match: PUT /files/*, scopes: [write]}]
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: []}}
+END
+	same 'CALL
+route /api/*
+route GET /api/products/*
+GET /files/*
+PUT /files/*' "$(explain -f "$TMP/routes.yaml" | sed '/^note/d; s/ | .*//')"
+	says 'route | /api/* | spec.routes[0]' explain -f "$TMP/routes.yaml" DELETE /api/products/7
+	says 'backend | http://orders:8000/v1/products/7 |' explain -f "$TMP/routes.yaml" DELETE /api/products/7
+	says 'validation | none | a route has no schemas' explain -f "$TMP/routes.yaml" GET /api
+	says 'errors | problem | the default without a document' explain -f "$TMP/routes.yaml" GET /api
+	says '404: no route matches /apiary' explain -f "$TMP/routes.yaml" GET /apiary
+	sed 's|/files/\*|/health/*|' "$TMP/routes.yaml" >"$TMP/health.yaml"
+	"$apictl" check "$TMP/health.yaml" 2>&1 | grep -F 'spec.routes[2]: the gateway answers /health itself'
+
+	k apply -f deploy/crds
+	eventually k get apis
+	k create namespace routes
+	k apply -n routes -f "$TMP/routes.yaml"
+	says '"routes","shop","PUT","/files/*","false","jobs","","write",' explain -n routes -o csv
+	says 'route GET /api/products/*, which is not validated' explain -n routes -o csv
+	says 'api.wso2.com/shop configured' "$apictl" update api shop -n routes --base-path=/shop
+	fails "$apictl" update api shop -n routes --from-file="$TMP/api/orders.yaml" 2>&1 | grep -F 'has only routes'
+	says 'deleted' "$apictl" delete api shop -n routes
+	fails k apply -n routes -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: empty}, spec: {definition: {}}}'
+}
+
 test_the_commands_for_files_have_their_own_heading() {
 	same 'check diff overlay learn' "$("$apictl" --help | sed -n '/^Documents and manifests:/,/^$/p' | awk '/^ / { print $1 }' | xargs)"
 }
