@@ -27,7 +27,6 @@ DOCUMENT = {"openapi": "3.0.3", "info": {"title": "Shop", "version": "1"}, "path
     "/hook": {"post": {"operationId": "payment_hook"}},
     "/photos": {"post": {"operationId": "upload_photo"}},
     "/refunds": {"post": {"operationId": "create_refund"}},
-    "/purchases": {"get": {}},
     "/admin": {"get": {"tags": ["admin"]}},
     "/debug": {"get": {"tags": ["internal"]}},
     "/stock": {"get": {"tags": ["stock"]}},
@@ -41,7 +40,7 @@ DOCUMENT = {"openapi": "3.0.3", "info": {"title": "Shop", "version": "1"}, "path
 def merged(old, new):
     if not isinstance(old, dict):
         return new
-    return old | {key: old.get(key, []) + value if key == "operations" else merged(old.get(key), value) for key, value in new.items()}
+    return old | {key: old.get(key, []) + value if key in ("operations", "routes") else merged(old.get(key), value) for key, value in new.items()}
 
 
 class Shop:
@@ -53,7 +52,7 @@ class Shop:
         self.folder = world.folder / "common-tasks"
         self.folder.mkdir()
         (self.folder / "shop-openapi.json").write_text(json.dumps(DOCUMENT))
-        self.orders, self.canary, self.invoices, self.auth = Backend(), Backend(), Backend(), Backend()
+        self.orders, self.canary, self.invoices, self.auth, self.help = (Backend() for _ in range(5))
         self.stock = Backend(world.folder / "untrusted.crt", world.folder / "untrusted.key")
         self.issuer = Issuer()
         self.issuer_url = f"http://127.0.0.1:{self.issuer.port}"
@@ -66,14 +65,15 @@ class Shop:
                         for name, entries in secrets.items()}
 
     def stop(self):
-        for server in self.orders, self.canary, self.invoices, self.auth, self.stock, self.issuer:
+        for server in self.orders, self.canary, self.invoices, self.auth, self.help, self.stock, self.issuer:
             server.stop()
 
     def bearer(self, name, **claims):
         return {"Authorization": "Bearer " + token(self.world, "P-256", "ES256", "k", iss=self.issuer_url, aud="shop", sub=name, **claims)}
 
     def localize(self, text):
-        services = {"orders-svc:8000": self.orders, "orders-next:8000": self.canary, "invoices-svc:8000": self.invoices, "auth-svc:4180": self.auth}
+        services = {"orders-svc:8000": self.orders, "orders-next:8000": self.canary, "invoices-svc:8000": self.invoices, "auth-svc:4180": self.auth,
+                    "help-svc:8000": self.help}
         replacements = {host: f"127.0.0.1:{server.port}" for host, server in services.items()} | {
             "stock-svc:8443": f"tls.test:{self.stock.port}", "https://login.example/realms/shop": self.issuer_url,
             "10.0.0.0/8": "127.10.0.0/16", "203.0.113.0/24": "127.203.0.0/16", "HASH_OF_THE_KEY": hashlib.sha256(KEY.encode()).hexdigest()}
@@ -220,6 +220,10 @@ class Tasks(Shop):
 
     def route_some_paths_to_a_second_service(self):
         assert self.seen("/invoices")["port"] == self.invoices.port != self.seen("/orders")["port"]
+
+    def forward_a_prefix_that_the_document_lacks(self):
+        seen = self.seen("/help/returns", caller={})
+        assert (seen["port"], seen["target"]) == (self.help.port, "/returns")
 
     def send_an_api_key_or_token_to_a_backend(self):
         assert [self.seen(path)["headers"].get("x-service-key") for path in ("/invoices", "/orders")] == ["THE_BACKENDS_KEY", None]
