@@ -12,12 +12,14 @@
 
 #include "compiler/diff/message.h"
 #include "compiler/diff/path.h"
+#include "compiler/diff/routes.h"
 #include "compiler/diff/schema.h"
 #include "compiler/diff/security.h"
 #include "compiler/diff/tools.h"
 #include "compiler/document/openapi.h"
 #include "compiler/extension.h"
 #include "compiler/lint/matches.h"
+#include "compiler/route/put.h"
 #include "gateway/core/cors.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -112,10 +114,21 @@ static void takeover_compare(struct diff *d, const struct model_path *old,
 			old->template);
 }
 
+/* Returns whether an added path changes nothing for the operation of an old route: a narrower route
+ * already had those calls, or they fall through to the same route as before. */
+static bool route_keeps_calls(struct diff *d, const struct model_path *old,
+	const struct model_path *fresh, const struct model_path *added, enum method method)
+{
+	if (!diff_path_gets_calls(d, d->old_model, old, added->template, method))
+		return true;
+	return fresh && fresh->is_route && added->is_route &&
+	       route_fallback_methods(d->fresh_model, added, fresh) & method;
+}
+
 /* Compares an old path with a new one that takes some of its calls. The first matching path wins,
  * even if it lacks the method. */
-static void shadow_compare(
-	struct diff *d, const struct model_path *old, const struct model_path *added)
+static void shadow_compare(struct diff *d, const struct model_path *old,
+	const struct model_path *fresh, const struct model_path *added)
 {
 	bool takes_calls = false;
 
@@ -124,7 +137,8 @@ static void shadow_compare(
 		const bool is_hidden = added->operations.n == 0 || (added->hidden & op->method);
 
 		if ((d->only && op != d->only) ||
-			!template_takes_calls(d, added->template, old->template, op))
+			!template_takes_calls(d, added->template, old->template, op) ||
+			(old->is_route && route_keeps_calls(d, old, fresh, added, op->method)))
 			continue;
 		takes_calls = true;
 		if (now)
@@ -136,6 +150,23 @@ static void shadow_compare(
 	}
 	if (takes_calls)
 		implied_compare(d, old, added);
+}
+
+/* Reports an operation that the new version lacks. */
+static void removal_report(struct diff *d, const struct model_operation *op, bool is_hidden)
+{
+	const struct model_operation *heir = is_hidden ? NULL : diff_find_heir(d, op);
+	const char *name = op->route ? arena_printf(d->a, "%s ", operation_describe(d->a, op)) : "";
+
+	if (!heir) {
+		reader_refuse(d->old, "OperationRemoved", op->place, "%s%s", name,
+			is_hidden ? "is hidden now" : "was removed");
+		return;
+	}
+	reader_warn(d->old, "RouteRemoved", op->place,
+		"%swas removed, so its calls go to %s; check that it serves them", name,
+		operation_describe(d->a, heir));
+	operations_compare(d, op, heir);
 }
 
 /* Compares the operations of a path. `fresh` is NULL if the path was removed. */
@@ -157,12 +188,16 @@ static void paths_compare(
 			reader_refuse(d->fresh, "OperationRemoved", now->place,
 				"has lost " EXTENSION_MULTI_SEGMENT
 				", so it takes no values with a slash");
+		if (!is_hidden && diff_report_weaker_heir(d, op, now))
+			continue;
 		if (now)
 			operations_compare(d, op, now);
 		else
-			reader_refuse(d->old, "OperationRemoved", op->place, "%s",
-				is_hidden ? "is hidden now" : "was removed");
+			removal_report(d, op, is_hidden);
 	}
+	vec_foreach (const struct model_operation *, op, &old->hidden_operations)
+		if (!d->only && !(fresh && model_path_find_operation(fresh, op->method)))
+			(void)diff_report_weaker_heir(d, op, NULL);
 	if (!fresh)
 		return;
 	vec_foreach (const struct model_operation *, op, &fresh->operations) {
@@ -318,7 +353,7 @@ static void calls_compare(struct diff *d, const struct model_path *old,
 	const struct vec shadowing = paths_shadowing(d, added, template);
 
 	vec_foreach (const struct model_path *, other, &shadowing)
-		shadow_compare(d, old, other);
+		shadow_compare(d, old, fresh, other);
 	paths_compare(d, old, fresh);
 }
 

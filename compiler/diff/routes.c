@@ -1,0 +1,84 @@
+/* An "heir" is an operation of the new version that gets calls of a removed one. */
+#include "compiler/diff/routes.h"
+
+#include "compiler/openapi/template.h"
+#include "compiler/route/loss.h"
+#include "compiler/route/put.h"
+#include "gateway/core/http/route.h"
+
+bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_path *path,
+	const char *template, enum method method)
+{
+	if (!templates_overlap(template, path->template) || !diff_spend(d, m->paths.n))
+		return false;
+	const char *common = templates_intersect(d->a, template, path->template);
+
+	vec_foreach (const struct model_path *, narrower, &m->paths) {
+		if (!template_covers(narrower->template, common) ||
+			!route_template_precedes(narrower->template, path->template))
+			continue;
+		if (!narrower->is_route || !path->is_route ||
+			!(route_fallback_methods(m, narrower, path) & method))
+			return false;
+	}
+	return true;
+}
+
+/* Returns the operation of a new path if it is an heir of `old`, and one of them is a route. */
+static const struct model_operation *heir_in(
+	struct diff *d, const struct model_operation *old, const struct model_path *path)
+{
+	const struct model_operation *op = model_path_find_operation(path, old->method);
+
+	if (!op || (!old->route && !op->route) ||
+		!route_template_precedes(old->template, path->template))
+		return NULL;
+	return diff_path_gets_calls(d, d->fresh_model, path, old->template, old->method) ? op
+											 : NULL;
+}
+
+static bool loss_is_reported(
+	struct diff *d, const struct model_operation *old, const struct model_operation *heir)
+{
+	const char *lost = loss_find(&(struct guard_pair){
+		d->old_model, d->fresh_model, old, heir, &d->after->settings });
+
+	if (lost)
+		reader_refuse(d->old, "GuardDropped", old->place,
+			"%s was removed, so its calls go to %s, which lacks %s; to keep callers out, keep it with hidden: true",
+			operation_describe(d->a, old), operation_describe(d->a, heir), lost);
+	return lost != NULL;
+}
+
+bool diff_report_weaker_heir(
+	struct diff *d, const struct model_operation *old, const struct model_operation *now)
+{
+	/* The route for the other methods of a path is wider than one that lists its methods. */
+	if (now)
+		return old->route && old->route->lists_methods && now->route &&
+		       !now->route->lists_methods && loss_is_reported(d, old, now);
+	if (!old->route && d->fresh_model->routes.n == 0)
+		return false;
+	vec_foreach (const struct model_path *, path, &d->fresh_model->paths) {
+		const struct model_operation *heir = heir_in(d, old, path);
+
+		if (heir && loss_is_reported(d, old, heir))
+			return true;
+	}
+	return false;
+}
+
+const struct model_operation *diff_find_heir(struct diff *d, const struct model_operation *old)
+{
+	if (!old->route)
+		return NULL;
+	vec_foreach (const struct model_path *, path, &d->fresh_model->paths) {
+		const struct model_operation *heir = template_covers(path->template, old->template)
+							     ? heir_in(d, old, path)
+							     : NULL;
+
+		if (heir && heir->route && !heir->is_hidden)
+			return heir;
+	}
+	return NULL;
+}
