@@ -82,6 +82,12 @@ static bool route_is_stricter(
 		return true;
 	if (other->path->is_route && !path_has_method(other->path, r->method))
 		return route_withholds_method(r, other);
+	/* A route that sends this method elsewhere lacks it, as far as our backend is concerned. */
+	if (other->path->is_route && theirs.operation &&
+		(theirs.operation->backend_path ||
+			theirs.operation->endpoint != ours.operation->endpoint) &&
+		route_withholds_method(r, other))
+		return true;
 	/* Backends serve HEAD with the handler of GET, so a hidden GET hides HEAD too. */
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
@@ -142,6 +148,10 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 
 	if (!route_is_stricter(r, rival, ALL_RULES))
 		return false;
+	/* A wildcard declares no spelling, although a parameter matches the text "*". */
+	if ((r->route->path->is_route || rival->path->is_route) &&
+		str_ends(r->route->path->template, "/*"))
+		return true;
 	documented = arena_printf(r->a, "%s%s", r->route->api->base_path,
 		contract_template_shape(r->a, r->route->path->template));
 	return !spelling_has_rival(r, r->route, span_of(documented), rival_has_path, rival->path);
@@ -219,6 +229,10 @@ static bool reading_bypasses(
 		return true;
 	/* If this path lacks the method, a backend would try the next matching path. */
 	if (!operation_find(&other, r->method).operation)
+		other.path = NULL;
+	/* Another route may lead elsewhere, so any wider path may name this one at our backend. */
+	if (other.path && r->route->path && other.path != r->route->path &&
+		(other.path->is_route || r->route->path->is_route))
 		other.path = NULL;
 	return spelling_has_rival(r, &other, bare.path, rival_is_bypassed, r);
 }
