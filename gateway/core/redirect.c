@@ -126,7 +126,11 @@ static const char *own_prefix_undo(const struct core *core, struct arena *a,
 		!backend_path_prefixes(a, get->backend_path, v->forward, &prefixes) ||
 		!path_has_prefix(path, prefixes.backend))
 		return NULL;
-	return public_path_through(a, core->public_paths, v->api, v->path, path);
+	const struct span rest = span_from(path, strlen(prefixes.backend));
+	const char *undone = arena_printf(a, "%s%.*s", prefixes.caller, (int)rest.n, rest.at);
+
+	undone = *undone ? undone : "/";
+	return public_path_reaches(a, core->public_paths, v->api, undone, get) ? undone : NULL;
 }
 
 /* Undoes `backendPath` in a path below the target. Returns NULL if there is nothing to undo. */

@@ -88,9 +88,7 @@ struct public_paths *public_paths_new(
 	return all;
 }
 
-/* Returns whether a GET of `rest` is served by this operation. The value of a parameter could lead
- * to another one, or be refused. */
-static bool path_reaches(struct arena *a, const struct public_paths *all,
+bool public_path_reaches(struct arena *a, const struct public_paths *all,
 	const struct contract_api *api, const char *rest, const struct contract_operation *op)
 {
 	const struct span url =
@@ -108,17 +106,6 @@ static bool path_reaches(struct arena *a, const struct public_paths *all,
 	       !(op->rivals && backend_path_reaches_rival(a, op, &route));
 }
 
-const char *public_path_through(struct arena *a, const struct public_paths *all,
-	const struct contract_api *api, const struct contract_path *published, struct span path)
-{
-	const struct contract_operation *op = path_find_get(published);
-	const char *rest = op && op->backend_path ? backend_path_reverse(a, op->backend_path,
-							    published->template, path)
-						  : NULL;
-
-	return rest && path_reaches(a, all, api, rest, op) ? rest : NULL;
-}
-
 const char *public_path_find(struct arena *a, const struct public_paths *all,
 	const struct contract_api *api, const struct contract_target *backend, struct span path)
 {
@@ -132,6 +119,11 @@ const char *public_path_find(struct arena *a, const struct public_paths *all,
 		route_find(all->table, &target, &route);
 	const struct entry *e =
 		route.path ? map_get(&all->by_key, span_of(route.path->template)) : NULL;
+	const struct contract_operation *op = e ? path_find_get(e->published) : NULL;
 
-	return e ? public_path_through(a, all, api, e->published, path) : NULL;
+	if (!op)
+		return NULL;
+	const char *rest = backend_path_reverse(a, op->backend_path, e->published->template, path);
+
+	return rest && public_path_reaches(a, all, api, rest, op) ? rest : NULL;
 }

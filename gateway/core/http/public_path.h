@@ -16,10 +16,10 @@ struct public_paths *public_paths_new(
 const char *public_path_find(struct arena *a, const struct public_paths *all,
 	const struct contract_api *api, const struct contract_target *backend, struct span path);
 
-/* Works like public_path_find, but only with the GET operation of one path. The caller must know
- * that the backend's path matches that operation's. */
-const char *public_path_through(struct arena *a, const struct public_paths *all,
-	const struct contract_api *api, const struct contract_path *published, struct span path);
+/* Returns whether this operation serves a GET of `rest`, an encoded path below the base path. The
+ * value of a parameter could lead to another one, or be refused. */
+bool public_path_reaches(struct arena *a, const struct public_paths *all,
+	const struct contract_api *api, const char *rest, const struct contract_operation *op);
 
 /* Returns the GET operation of a path. Returns NULL if it has none, or if the path is NULL. */
 const struct contract_operation *path_find_get(const struct contract_path *path);
