@@ -95,11 +95,19 @@ static const char *list_add(struct arena *a, const char *list, const char *word,
 	return list ? arena_printf(a, "%s%s%s", list, word, item) : item;
 }
 
-/* Returns whether only a policy requires credentials. A policy must not make an API invalid. */
-static bool closure_is_by_policy(const struct guard_pair *pair, const struct guard *g)
+/* Returns whether a guard is lost only because a policy has closed one of the two operations. A
+ * policy must not make an API invalid. */
+static bool loss_is_by_policy(const struct guard_pair *pair, const struct guard *g)
 {
-	return str_eq(g->binding, "security") && !pair->lax->secured &&
-	       !security_is_required(pair->strict_model, pair->strict);
+	const bool needs_credentials = str_eq(g->binding, "security") ||
+				       g->flags & GUARD_IN_SECURITY || str_eq(g->field, "claims");
+
+	if (!needs_credentials)
+		return false;
+	if (!pair->lax->secured)
+		return !security_is_required(pair->strict_model, pair->strict);
+	return !security_is_required(pair->lax_model, pair->lax) &&
+	       (field_is_stated(pair, "open") || field_is_stated(pair, "signIn"));
 }
 
 const char *loss_describe(const struct guard_pair *pair, const char *relation)
@@ -112,7 +120,7 @@ const char *loss_describe(const struct guard_pair *pair, const char *relation)
 		const struct guard_field *f = field_of(g);
 
 		if (!f || is_listed[f - guard_fields] || field_is_stated(pair, f->name) ||
-			closure_is_by_policy(pair, g))
+			loss_is_by_policy(pair, g))
 			continue;
 		is_listed[f - guard_fields] = true;
 		lacking = list_add(r->a, lacking, " and ", g->find_lacking(pair));

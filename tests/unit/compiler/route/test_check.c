@@ -1,6 +1,7 @@
 /* The lists of routes that the compiler refuses or warns of, and its one message for each. */
 #include "compiler/document/stub.h"
 #include "compiler/toolkit.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -35,6 +36,7 @@ static struct toolkit_diagnostics compile(struct arena *a, const char *document,
 		fields);
 	struct toolkit_diagnostics found = { 0 };
 	struct yaml_lines *lines;
+	struct policies policies;
 	struct err err;
 	const struct toolkit_inputs in = {
 		.documents = &(struct toolkit_document){ "doc", text, .n = strlen(text) },
@@ -44,10 +46,14 @@ static struct toolkit_diagnostics compile(struct arena *a, const char *document,
 		.n_securities = ARRAY_LEN(securities),
 		.endpoints = &endpoint,
 		.n_endpoints = 1,
+		.policies = &policies,
 		.settings = toolkit_settings_default(),
 	};
 
 	assert_non_null(in.fields);
+	policies_defaults(a, &policies);
+	policies_put(a, &policies, POLICY_RESOURCE,
+		&(struct policy){ .name = "few", .count = 1, .unit_time = 1, .time_unit = "min" });
 	const struct contract *c = toolkit_compile(a, &in, &found);
 
 	assert_int_equal(c == NULL, found.errors > 0);
@@ -182,7 +188,33 @@ static void a_route_neither_covers_a_document_nor_takes_its_guarded_calls(void *
 
 	examples_check(ORDERS, examples, ARRAY_LEN(examples));
 }
+
+static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
+{
+#define MARKED "{path: /a/*, headers: {request: {set: {X-Zone: a}}}}"
+	static const char *const examples[][N_COLUMNS] = {
+		{ MARKED ", {path: /a/b/*}", "warning: spec.routes[1].headers: lacks the header rules of the route /a/*" },
+		{ MARKED ", {path: /a/b/*, headers: {}}" },
+		{ MARKED ", {path: /a/b/*, " WEB "}" },
+		{ MARKED ", {path: /b/*, backendPath: /*}", "warning: spec.routes[1].headers: lacks" },
+		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*}", "warning: spec.routes[1].rateLimits: lacks the limit \"few\"" },
+		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*, rateLimits: []}" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
 /* clang-format on */
+
+static void a_policy_that_closes_a_route_makes_no_list_invalid(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct toolkit_diagnostics found = compile(a, NULL,
+		"apiPolicies: [{name: p, openOperations: ['GET /c/d/*']}], operations: [{match: '*', open: true}],"
+		"routes: [{path: /a/*, scopes: [x]}, {path: /a/b/*, open: true}, {path: /c/*}, {path: /c/d/*}]");
+
+	assert_int_equal(found.errors, 0);
+	assert_true(found.warnings > 0);
+}
 
 static void an_api_has_at_most_128_routes(void **state UNUSED)
 {
@@ -205,6 +237,8 @@ int main(void)
 		cmocka_unit_test(a_backend_is_recognized_by_each_of_its_names),
 		cmocka_unit_test(a_route_whose_calls_all_reach_a_stricter_backend_path_is_refused),
 		cmocka_unit_test(a_route_neither_covers_a_document_nor_takes_its_guarded_calls),
+		cmocka_unit_test(a_lost_limit_or_header_rule_gets_only_a_warning),
+		cmocka_unit_test(a_policy_that_closes_a_route_makes_no_list_invalid),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};
 
