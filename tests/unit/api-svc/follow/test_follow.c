@@ -180,6 +180,23 @@ static void a_refused_document_leaves_the_last_one(void **state UNUSED)
 	assert_int_equal(memory_published(&s->memory, "evt.api.resolved"), 1);
 }
 
+static void a_release_that_a_route_would_cover_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+	const char *first = digest(s);
+
+	served_spec(s, "{'routes':[{'path':'/docs/*','open':true}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	release(s, DOCUMENT("paths: {/x: {get: {}}, /docs/private: {get: {}}}"));
+	assert_string_equal(digest(s), first);
+	assert_non_null(strstr(served_stage(s), "/docs/*"));
+	assert_non_null(strstr(json_text(a, served_status(s, "conditions")),
+		"spec.routes[0]: /docs/* covers the documented path /docs/private"));
+	served_says(s, "Ready", "True");
+}
+
 static void an_overlay_corrects_a_first_document(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -578,6 +595,7 @@ int main(void)
 		cmocka_unit_test(an_equal_document_builds_nothing),
 		cmocka_unit_test(a_document_opens_no_operation),
 		cmocka_unit_test(a_refused_document_leaves_the_last_one),
+		cmocka_unit_test(a_release_that_a_route_would_cover_is_refused),
 		cmocka_unit_test(an_overlay_corrects_a_first_document),
 		cmocka_unit_test(only_pods_of_a_consenting_service_are_asked),
 		cmocka_unit_test(only_a_failed_fetch_is_repeated),
