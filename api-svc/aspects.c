@@ -111,7 +111,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = deny_lists_need, .check = old_gateway_check, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = plans_read, .need = plans_need },
-	{ OF_API, .read = scopes_validate },
+	{ OF_API, .read = scopes_read },
 	{ OF_API, .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
 	{ OF_ALL, .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .check = mounts_check, .finish = mounts_finish },

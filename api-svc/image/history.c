@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -98,8 +99,10 @@ struct check history_check(const struct inputs *in)
 	if (!in->rollback)
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
-		"rolled back to the image of %s; edits of documents and hooks wait until you %s",
-		json_get_str(in->rollback, "time"), rollback_end(in));
+		"rolled back to the image of %s; edits of documents and hooks wait until you %s%s%s",
+		json_get_str(in->rollback, "time"), rollback_end(in),
+		in->freed_scopes ? "; " PORTAL_FREED_SCOPES : "",
+		in->freed_scopes ? in->freed_scopes : "");
 }
 
 struct check history_edits_check(const struct inputs *in)
@@ -169,8 +172,31 @@ static struct json *documents_replace(
 	return names;
 }
 
+/* Stores the groups that are in force. A later release may remove a scope together with its entry
+ * in spec.portal.scopeGroups. */
+static struct json *entry_set_groups(struct arena *a, struct json *entry, const struct inputs *in)
+{
+	const struct json *groups = in->api.portal.scope_groups;
+
+	json_set(a, entry, "scopeGroups", json_first(groups) ? json_dup(a, groups) : NULL);
+	return entry;
+}
+
+/* Returns the history with the groups that are in force for the image of the rollback. */
+static struct json *rollback_record(
+	struct arena *a, const struct json *before, const struct inputs *in)
+{
+	struct json *history = json_array(a);
+
+	json_foreach (entry, before)
+		json_add(history, entry == in->rollback
+					  ? entry_set_groups(a, json_dup(a, entry), in)
+					  : json_dup(a, entry));
+	return history;
+}
+
 /* Moves the image to the front of the history once it is rolled out. Entries beyond MAX_ENTRIES are
- * dropped, and their saved documents are deleted. A rollback leaves the history unchanged. */
+ * dropped, and their saved documents are deleted. A rollback keeps the order. */
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
@@ -183,6 +209,8 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 
 	/* Keep the existing history, unless it is replaced at the end. */
 	json_set(a, p->status, "history", json_dup(a, before));
+	if (in->rollback && rolled_out)
+		json_set(a, p->status, "history", rollback_record(a, before, in));
 	if (in->rollback || !rolled_out || !digest)
 		return;
 	known = entry_of_digest(before, digest);
@@ -194,7 +222,7 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	if (!is_current || entry_is_stale(in, known))
 		json_set(a, newest, "documents", documents_replace(p, in, digest, known));
 	json_set_str(a, newest, "sourcesHash", sources_hash(in));
-	json_add(history, newest);
+	json_add(history, entry_set_groups(a, newest, in));
 	json_foreach (entry, before) {
 		if (str_eq(digest, json_get_str(entry, "digest")))
 			continue;

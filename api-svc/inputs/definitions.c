@@ -39,8 +39,9 @@ struct parsed {
 	struct toolkit_document *documents;
 	struct toolkit_scan scan;
 	const struct json *settings; /* the API's, as they were scanned */
-	const char *error;	     /* NULL if the documents were scanned */
-	bool is_ambiguous;	     /* the error is reported as AmbiguousDefinition */
+	const struct json *newest_scopes;
+	const char *error; /* NULL if the documents were scanned */
+	bool is_ambiguous; /* the error is reported as AmbiguousDefinition */
 };
 
 /* Adds a ConfigMap to in->definitions, or records why it is unusable. A ConfigMap with several
@@ -205,6 +206,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 	scan(a, &inputs, &ret->scan);
 	rollback_rules_excuse(a, in, &inputs, &ret->scan);
 	ret->settings = inputs.fields;
+	ret->newest_scopes = rollback_newest_scopes(a, in, &inputs);
 	return ret;
 }
 
@@ -221,6 +223,7 @@ static void scan_documents(struct inputs *in)
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
+	in->newest_scopes = parsed->newest_scopes;
 	if (in->scanned && in->rollback)
 		in->api.settings = parsed->settings;
 	/* Replace the raw content of each rewritten document by its final text. */

@@ -77,8 +77,10 @@ struct inputs {
 	struct vec api_policies;       /* struct selected_policy *, by name */
 	enum mode mode;
 	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
-	struct vec sources;	     /* const char *: the ConfigMaps that spec.definition names */
-	bool no_credentials; /* spec.image is of a repository whose images may not see any */
+	const struct json *newest_scopes; /* see rollback_newest_scopes */
+	const char *freed_scopes; /* those that a rollback brings back unrestricted; NULL: none */
+	struct vec sources;	  /* const char *: the ConfigMaps that spec.definition names */
+	bool no_credentials;	  /* spec.image is of a repository whose images may not see any */
 
 	struct definition *definitions;
 	struct toolkit_document *documents; /* parallel to definitions */

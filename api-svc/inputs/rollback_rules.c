@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "compiler/diff/rollback.h"
+#include "compiler/setting/scope_groups.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -17,7 +18,7 @@ static const struct json *newest_config_maps(const struct inputs *in)
 
 void rollback_rules_need(const struct inputs *in, struct needs *n)
 {
-	if (!in->rollback || !json_get(in->api.settings, "operations"))
+	if (!in->rollback)
 		return;
 	json_foreach (name, newest_config_maps(in))
 		need_input(n, KIND_CONFIG_MAP, in->ns, json_str(name));
@@ -74,4 +75,25 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 		return;
 	target->fields = fields;
 	toolkit_scan(a, target, scan);
+}
+
+const struct json *rollback_newest_scopes(
+	struct arena *a, const struct inputs *in, const struct toolkit_inputs *target)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_inputs newest = *target;
+	struct json *scopes = json_object(a);
+	struct toolkit_scan scan;
+
+	if (!in->rollback || !newest_documents_read(scratch, in, &newest))
+		return scopes;
+	newest.fields = json_dup(scratch, in->api.settings);
+	toolkit_scan(scratch, &newest, &scan);
+	for (size_t i = 0; i < scan.scopes.n; i++)
+		json_set_bool(a, scopes, scan.scopes.at[i], false);
+	for (size_t i = 0; i < newest.n_documents; i++)
+		json_foreach (bound, scope_groups_of(scratch, newest.documents[i].root))
+			if (json_get(scopes, json_key(bound)))
+				json_set_bool(a, scopes, json_key(bound), true);
+	return scopes;
 }

@@ -1,14 +1,17 @@
-/* Lets a rollback ignore the rules for operations that only the newest image has (ADR 173). */
+/* Compares a rollback's documents with those of the newest image, for which the API's rules and
+ * scopeGroups were written. The rollback ignores the rules for operations that it lacks (ADR 173).
+ */
 #ifndef API_SVC_INPUTS_ROLLBACK_RULES_H
 #define API_SVC_INPUTS_ROLLBACK_RULES_H
 
 struct arena;
 struct inputs;
+struct json;
 struct needs;
 struct toolkit_inputs;
 struct toolkit_scan;
 
-/* Requests the saved documents of the newest image, if the API is rolled back and has rules. */
+/* Requests the saved documents of the newest image, if the API is rolled back. */
 void rollback_rules_need(const struct inputs *in, struct needs *n);
 
 /* If the scan of a rollback's documents has found such rules, makes them optional in target->fields
@@ -16,5 +19,10 @@ void rollback_rules_need(const struct inputs *in, struct needs *n);
  * the scan's errors. */
 void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct toolkit_inputs *target,
 	struct toolkit_scan *scan);
+
+/* Returns {"<scope>": <whether a document restricts it>} for the scopes that the newest image's
+ * operations require. It is empty without a rollback, or if those documents are lost. */
+const struct json *rollback_newest_scopes(
+	struct arena *a, const struct inputs *in, const struct toolkit_inputs *target);
 
 #endif

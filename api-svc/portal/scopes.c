@@ -13,7 +13,7 @@
 #include "lib/plan/world.h"
 
 enum {
-	MAX_LISTED = 20, /* scopes in the result of scopes_unrestricted */
+	MAX_LISTED = 20, /* scopes that a message names */
 };
 
 /* ---- spec.portal.scopeGroups ---- */
@@ -78,7 +78,7 @@ static struct json *conflicts_find(const struct inputs *in)
 	return conflicts;
 }
 
-void scopes_validate(struct inputs *in)
+static void scopes_validate(struct inputs *in)
 {
 	const struct json *all = in->api.portal.scope_groups;
 
@@ -94,6 +94,70 @@ void scopes_validate(struct inputs *in)
 			"spec.portal.scopeGroups: scope \"%.100s\" has the groups %.200s, but x-scopes-bindings of a document has %.200s; name the same groups in both, or remove one",
 			json_key(bound), json_text(in->arena, json_get(all, json_key(bound))),
 			json_text(in->arena, bound));
+}
+
+static void listed_add(struct arena *a, struct json *set, const char *scope)
+{
+	if (!json_get(set, scope))
+		json_set_bool(a, set, json_len(set) < MAX_LISTED ? scope : "...", true);
+}
+
+/* Returns the scopes of listed_add as one text, or NULL if there are none. */
+static const char *listed_text(struct arena *a, const struct json *set)
+{
+	const char *text = NULL;
+
+	json_foreach (scope, set)
+		text = arena_printf(
+			a, "%s%s%.100s", text ? text : "", text ? ", " : "", json_key(scope));
+	return text;
+}
+
+/* The field cannot name a scope that the newest image lacks, so the history has its groups. */
+static void rollback_groups_restore(struct inputs *in)
+{
+	struct arena *a = in->arena;
+	const struct json *field = in->api.portal.scope_groups;
+	struct json *all = field ? json_dup(a, field) : json_object(a);
+
+	json_foreach (groups, json_get(in->rollback, "scopeGroups")) {
+		const char *scope = json_key(groups);
+
+		if (!json_get(all, scope) && !json_get(in->newest_scopes, scope) &&
+			scope_is_known(in, scope))
+			json_set(a, all, scope, json_dup(a, groups));
+	}
+	in->api.portal.scope_groups = all;
+}
+
+/* Lists the scopes that every subscriber can get after the rollback, but could not get before. */
+static const char *freed_scopes_list(const struct inputs *in)
+{
+	struct arena *a = in->arena;
+	struct json *restricted = json_dup(a, in->api.portal.scope_groups);
+	struct json *freed = json_object(a);
+
+	for (size_t i = 0; i < in->n_documents; i++)
+		json_foreach (bound, scope_groups_of(a, in->documents[i].root))
+			json_set_bool(a, restricted, json_key(bound), true);
+	for (size_t i = 0; i < in->scan.scopes.n; i++) {
+		const char *scope = in->scan.scopes.at[i];
+
+		/* The newest image either lacks the scope, or restricts it in a document. */
+		if (!json_get(restricted, scope) && json_get_bool(in->newest_scopes, scope, true))
+			listed_add(a, freed, scope);
+	}
+	return listed_text(a, freed);
+}
+
+void scopes_read(struct inputs *in)
+{
+	scopes_validate(in);
+	if (!in->rollback || !in->scanned)
+		return;
+	rollback_groups_restore(in);
+	if (portal_issuer_get(in))
+		in->freed_scopes = freed_scopes_list(in);
 }
 
 void scopes_restrict(const struct inputs *in, struct json *spec)
@@ -173,16 +237,14 @@ static void unrestricted_add(const struct inputs *in, const struct contract_oper
 {
 	for (size_t i = 0; i < op->n_scopes; i++)
 		if (toolkit_names_contain(&in->scan.rule_scopes, op->scopes[i]) &&
-			!json_get(groups, op->scopes[i]) && !json_get(set, op->scopes[i]))
-			json_set_bool(in->arena, set,
-				json_len(set) < MAX_LISTED ? op->scopes[i] : "...", true);
+			!json_get(groups, op->scopes[i]))
+			listed_add(in->arena, set, op->scopes[i]);
 }
 
 const char *scopes_unrestricted(
 	const struct inputs *in, const struct contract *c, const struct json *portal_securities)
 {
 	struct json *set = json_object(in->arena);
-	const char *text = NULL;
 
 	if (in->scan.rule_scopes.n == 0)
 		return NULL;
@@ -194,8 +256,5 @@ const char *scopes_unrestricted(
 				if (operation_accepts_any(c, &p->operations[i], portal_securities))
 					unrestricted_add(in, &p->operations[i], groups, set);
 	}
-	json_foreach (scope, set)
-		text = arena_printf(in->arena, "%s%s%.100s", text ? text : "", text ? ", " : "",
-			json_key(scope));
-	return text;
+	return listed_text(in->arena, set);
 }

@@ -13,8 +13,10 @@ struct contract_operation;
 struct inputs;
 struct json;
 
-/* Refuses an entry of spec.portal.scopeGroups that is unknown or contradicts a document. */
-void scopes_validate(struct inputs *in);
+/* Refuses an entry of spec.portal.scopeGroups that is unknown or contradicts a document.
+ * During a rollback, it instead completes the field in in->api from the image's history entry, and
+ * sets in->freed_scopes. */
+void scopes_read(struct inputs *in);
 
 /* Returns {"<scope>": "<description>"} for the scopes that a document's schemes declare. */
 struct json *scopes_declared(struct arena *a, const struct json *document);

@@ -256,11 +256,13 @@ void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *re
 	api_inputs_read(plan_begin(c, api, api_needs)->world, ret);
 }
 
-const char *cluster_document_errors(const struct cluster *c, struct ref api)
+const char *cluster_document_errors(
+	const struct cluster *c, struct ref api, const char **ret_freed_scopes)
 {
 	struct inputs in;
 
 	cluster_read_api(c, api, &in);
+	*ret_freed_scopes = in.freed_scopes;
 	return in.scan.diagnostics.errors > 0 ? diagnostics_errors(c->arena, &in.scan.diagnostics)
 					      : NULL;
 }

@@ -1007,6 +1007,12 @@ spec:
                       runtimeImage: {type: string, description: Has the same meaning as in status.image.}
                       documentsHash: {type: string, description: Has the same meaning as in status.image.}
                       stageVersion: {type: integer, description: Has the same meaning as in status.image.}
+                      scopeGroups:
+                        type: object
+                        description: >-
+                          The spec.portal.scopeGroups that were last in force for the image. After a rollback to it, they apply to
+                          the scopes that the newest image lacks.
+                        additionalProperties: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                       time:
                         type: string
                         description: When the image was rolled out.

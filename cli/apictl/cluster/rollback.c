@@ -9,6 +9,7 @@
 #include "cli/apictl/cluster/view.h"
 #include "cli/apictl/cluster/wait.h"
 #include "lib/api/api.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -195,9 +196,10 @@ static bool set_rollback(
 	return cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err);
 }
 
-/* The operator never sees a dry run, so this checks the documents and rules with its code. */
-static bool rollback_preview(
-	struct cli *cli, const struct json *api, const char *digest, struct err *err)
+/* The operator never sees a dry run, so this checks the documents and rules with its code.
+ * *ret_freed lists the scopes that would come back unrestricted, or is NULL. */
+static bool rollback_preview(struct cli *cli, const struct json *api, const char *digest,
+	const char **ret_freed, struct err *err)
 {
 	struct json *edited = json_dup(cli->arena, api);
 	struct view view;
@@ -207,7 +209,7 @@ static bool rollback_preview(
 	json_set_str(cli->arena, json_sub(cli->arena, edited, "spec"), "rollbackTo", digest);
 	view.api = edited;
 	const struct cluster cluster = view_cluster(&view);
-	const char *errors = cluster_document_errors(&cluster, ref_of(api));
+	const char *errors = cluster_document_errors(&cluster, ref_of(api), ret_freed);
 
 	if (view.has_failed) {
 		*err = view.err;
@@ -222,10 +224,19 @@ static bool rollback_preview(
 	return true;
 }
 
+/* Returns the unrestricted scopes that the condition RolledBack names, or NULL. */
+static const char *freed_scopes_of(const struct json *api)
+{
+	const char *message = json_get_str(api_condition(api, COND_ROLLED_BACK), "message");
+	const char *note = message ? strstr(message, PORTAL_FREED_SCOPES) : NULL;
+
+	return note ? note + strlen(PORTAL_FREED_SCOPES) : NULL;
+}
+
 /* Sets spec.rollbackTo and waits until the gateway serves that image. If the operator refuses it,
  * the field gets its former value, so that the API does not remain invalid. */
 static bool rollback_carry_out(struct cli *cli, const struct args *args, const struct json *before,
-	const char *digest, struct err *err)
+	const char *digest, const char **ret_freed, struct err *err)
 {
 	const struct json *api = NULL;
 
@@ -245,6 +256,7 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 			cli, api, "refused", "is refused, and spec.rollbackTo is as it was", err);
 	}
 	cli_record(cli, ref_of(api), "configured");
+	*ret_freed = freed_scopes_of(api);
 	return rollback_is_served(api) ||
 	       verdict_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
 		       err);
@@ -316,6 +328,7 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 	const struct json *entry =
 		args->to ? api_history_find(api, args->to) : rollback_target(api);
 	const char *digest = json_get_str(entry, "digest");
+	const char *freed = NULL;
 
 	if (!entry)
 		return err_set(err, ERR_INVALID,
@@ -323,9 +336,11 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 			args->to ? "such" : "former", args->name, cli->ns);
 	if (!check_documents(cli, entry, err))
 		return false;
-	if (cli->dry_run ? !rollback_preview(cli, api, digest, err)
-			 : !rollback_carry_out(cli, args, api, digest, err))
+	if (cli->dry_run ? !rollback_preview(cli, api, digest, &freed, err)
+			 : !rollback_carry_out(cli, args, api, digest, &freed, err))
 		return false;
 	rollback_print(cli, api, entry);
+	if (freed)
+		cli_print(cli, "warning: " PORTAL_FREED_SCOPES "%s", freed);
 	return true;
 }

@@ -264,12 +264,47 @@ static void the_end_removes_the_field_and_waits_for_the_current_documents(void *
 	}
 }
 
+#define GUARDED_REFUND ORDERS ", /refunds: {post: {x-scope: refund}}"
+
+/* The history of an earlier release has no groups either. */
+static void a_rollback_names_the_scopes_that_it_brings_back_unrestricted(void **state UNUSED)
+{
+	for (int has_groups = 0; has_groups < 2; has_groups++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, false);
+		served_configure(s, "portal", "{'issuer':'i'}");
+		release(GUARDED_REFUND,
+			has_groups ? "{'portal':{'scopeGroups':{'refund':['finance']}}}" : "{}");
+		release(ORDERS, "{'portal':null}");
+		assert_true(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+		assert_int_equal(strstr(output, "brings back: refund") == NULL, has_groups);
+		assert_true(roll_back());
+		assert_int_equal(strstr(output, "brings back: refund") == NULL, has_groups);
+		if (!has_groups) {
+			served_says(s, "RolledBack", "brings back: refund");
+			served_spec(s, "{'portal':{'scopeGroups':{'refund':['finance']}}}");
+			sharing_settle(s);
+		}
+		served_assert_lacks(s, served_status(s, "conditions"), "brings back");
+		served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "[\"finance\"]");
+
+		/* The groups that were set during a rollback also apply to the next one. */
+		served_spec(s, "{'portal':null,'rollbackTo':null}");
+		sharing_settle(s);
+		served_assert_lacks(s, served_get(s, KIND_PORTAL_API, "store"), "finance");
+		assert_true(roll_back());
+		served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "[\"finance\"]");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_release_that_adds_an_operation_and_its_rule_is_rolled_back),
 		cmocka_unit_test(a_refused_rollback_changes_nothing_however_often_it_runs),
 		cmocka_unit_test(no_rollback_takes_a_rule_of_access_from_some_of_its_operations),
+		cmocka_unit_test(a_rollback_names_the_scopes_that_it_brings_back_unrestricted),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_refused_second_step_keeps_the_first),
 		cmocka_unit_test(a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image),
