@@ -284,6 +284,37 @@ static void keys_are_made_read_and_renewed(void **state)
 		400);
 }
 
+static void a_request_for_an_api_key_has_no_field_that_is_ignored(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "", "{'validity_period':60}", "in seconds as validityPeriod" },
+		{ "", "{'expiresIn':60}", "in seconds as validityPeriod" },
+		{ "", "{'validityPeriod':60,'validityDays':1}",
+			"validityDays: API keys do not have" },
+		{ "", "{'apiId':'1'}", "in apiIds" },
+		{ "", "{'keyType':'SANDBOX'}", "in the request's path" },
+		{ "", "{'scopes':['read']}", "use validityPeriod, apiIds or name" },
+		{ "", "{'additionalProperties':'permittedIP=10.0.0.1'}", "leave it out" },
+		{ "?validityPeriod=60", "{}", "in its JSON body" },
+	};
+	struct scene *s = *state;
+	const char *generate = arena_printf(
+		s->a, STORE "/applications/%s/api-keys/PRODUCTION/generate", make(s, "mine"));
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct answer refusal = ask(
+			s, "POST", arena_printf(s->a, "%s%s", generate, cases[i][0]), cases[i][1]);
+
+		assert_int_equal(refusal.status, 400);
+		assert_non_null(strstr(text_of(refusal.json, "description"), cases[i][2]));
+	}
+	assert_int_equal(
+		ask(s, "POST", generate,
+			"{'validityPeriod':-1,'additionalProperties':{'permittedIP':'','permittedReferer':null}}")
+			.status,
+		200);
+}
+
 static void api_keys_are_made_and_revoked(void **state)
 {
 	static const char *const refused[] = { "{'validityPeriod':0}", "{'validityPeriod':'60'}",
@@ -542,6 +573,7 @@ int main(void)
 		SCENE_TEST(subscription_needs_a_published_api_and_its_tier),
 		SCENE_TEST(api_with_subscribers_is_not_deleted),
 		SCENE_TEST(keys_are_made_read_and_renewed),
+		SCENE_TEST(a_request_for_an_api_key_has_no_field_that_is_ignored),
 		SCENE_TEST(api_keys_are_made_and_revoked),
 		SCENE_TEST(api_key_covers_all_selected_apis_or_is_refused),
 		SCENE_TEST(api_keys_end_with_their_subscription_or_application),
