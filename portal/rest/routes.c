@@ -58,7 +58,7 @@ static const struct route routes[] = {
 	ROUTE("POST", ADMIN "/applications/{id}/change-owner", ROLE_SUBSCRIBER,
 		SUBSCRIBE " apim:app_owner_change", BODY_NONE,
 		"give an application to group:NAME; administrators also to a user",
-		rest_application_transfer, "?owner!"),
+		rest_application_transfer, "?owner! ?keepCredentials"),
 
 	/* The publisher API. Subscribers may read it too, because `apictl get-keys` starts here. */
 	ROUTE("GET", PUBLISHER "/apis", ROLE_CUSTOMER, VIEW, BODY_NONE,

@@ -11,6 +11,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
@@ -133,22 +134,53 @@ void rest_application_update(struct txn *t)
 	reply(t, &app, 200);
 }
 
+/* Decides whether a transfer revokes the credentials. By default, it does so if the owner is
+ * suspended, because the suspension would no longer apply to the keys that this owner knows. */
+static bool transfer_revokes(struct txn *t, const struct application *app, bool *ret)
+{
+	const char *keep = web_get(&t->request->query, "keepCredentials");
+	const struct json *suspension;
+
+	if (str_eq(keep, "true") || str_eq(keep, "false")) {
+		*ret = str_eq(keep, "false");
+		return true;
+	}
+	if (keep) {
+		fault_reply(t, 400, "keepCredentials is \"%.50s\": use true or false", keep);
+		return false;
+	}
+	/* The cache may lack a suspension that another replica has just written. */
+	if (!txn_get(t,
+		    (struct ref){
+			    KIND_CONFIG_MAP, t->portal->ns, suspension_object(t, app->owner) },
+		    &suspension))
+		return false;
+	*ret = suspension != NULL;
+	return true;
+}
+
 void rest_application_transfer(struct txn *t)
 {
 	const char *owner = web_get(&t->request->query, "owner");
 	struct application app;
+	bool revokes = false;
+	struct json *item;
 
 	if (!application_load_owned(t, t->params[1], &app))
 		return;
 	if (!str_eq(owner, app.owner)) {
 		const struct application before = app;
 
-		if (!application_transfer(t, &app, owner) || !blocked_owners_add(t, &before))
+		if (!transfer_revokes(t, &app, &revokes) || !application_transfer(t, &app, owner) ||
+			!blocked_owners_add(t, &before) ||
+			(revokes && !application_revoke_credentials(t, &app)))
 			return;
 		application_write(t, &app);
 		application_queue_event(t, &app, "application.transferred");
 	}
-	web_reply_json(t->arena, &t->response, 200, application_item(t, &app, false));
+	item = application_item(t, &app, false);
+	json_set_bool(t->arena, item, "credentialsRevoked", revokes);
+	web_reply_json(t->arena, &t->response, 200, item);
 }
 
 /* Clears the owner and the keys, and then deletes the application. Unlike the deletion, the update

@@ -104,10 +104,17 @@ static bool revoke_tokens(struct txn *t, struct application *app)
 	return true;
 }
 
+bool application_revoke_credentials(struct txn *t, struct application *app)
+{
+	/* The clients keep their generations, so that no later secret equals a revoked one. */
+	for (int type = 0; type < KEY_TYPES; type++)
+		app->keys[type].n_secrets = 0;
+	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
+}
+
 bool application_revoke(struct txn *t, struct application *app)
 {
-	return revoke_tokens(t, app) && long_keys_revoke_all(t, app) &&
-	       denylist_add_application(t, app);
+	return application_revoke_credentials(t, app) && denylist_add_application(t, app);
 }
 
 bool subscription_has_credentials(const struct subscription *s)

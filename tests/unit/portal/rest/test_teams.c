@@ -48,6 +48,17 @@ static int64_t count(struct scene *s, const char *target)
 	return json_get_int(ask(s, "GET", target, NULL).json, "count", -1);
 }
 
+static void a_transfer_refuses_an_unclear_choice_about_credentials(void **state)
+{
+	struct scene *s = *state;
+
+	as_member(s, "ann", "shop");
+	const char *id = create(s, "{'name':'till'}");
+
+	assert_int_equal(transfer(s, id, "group:shop&keepCredentials=no").status, 400);
+	assert_string_equal(text_of(below(s, "GET", id, "", NULL).json, "owner"), "ann");
+}
+
 static void members_share_an_application_and_its_creator_can_leave(void **state)
 {
 	struct scene *s = *state;
@@ -272,6 +283,7 @@ static void a_search_of_owners_begins_with_the_exact_name(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		SCENE_TEST(a_transfer_refuses_an_unclear_choice_about_credentials),
 		SCENE_TEST(members_share_an_application_and_its_creator_can_leave),
 		SCENE_TEST(a_name_alone_finds_only_the_callers_own),
 		SCENE_TEST(no_user_name_stands_for_a_group),
