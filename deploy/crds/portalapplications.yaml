@@ -76,6 +76,10 @@ spec:
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                       revokedBefore: {type: integer, format: int64, description: A Unix time that is part of the ids of new tokens. It rises whenever all tokens are revoked.}
+                      grants:
+                        type: object
+                        description: The scopes that the client's tokens have had, by the id of each API. The tokens are revoked if the owner loses one.
+                        additionalProperties: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                 apiKeys:
                   description: The API keys that were issued. The keys themselves are not stored.
                   type: array

@@ -84,6 +84,7 @@ void key_advance_id(struct client_key *k, int64_t now_s)
 	/* The key's id, by which its tokens are revoked, includes revoked_before_s. Within a day
 	 * the ids are consecutive, so that one mark revokes them all. */
 	k->revoked_before_s = now_s - k->revoked_before_s > DAY_S ? now_s : k->revoked_before_s + 1;
+	k->grants = NULL;
 }
 
 const char *secret_id(
@@ -131,7 +132,8 @@ static void decode_key(struct arena *a, const struct json *k, struct client_key 
 		.validity_s = json_get_int(k, "validitySeconds", TOKEN_LIFE_S),
 		.callback = text_or(k, "callbackUrl", ""),
 		.groups = json_texts(a, json_get(k, "ownerGroups")),
-		.revoked_before_s = json_get_int(k, "revokedBefore", 0) };
+		.revoked_before_s = json_get_int(k, "revokedBefore", 0),
+		.grants = json_get(k, "grants") };
 	decode_secrets(k, ret);
 }
 
@@ -247,6 +249,7 @@ static struct json *key_json(struct arena *a, enum key_type type, const struct c
 		k->groups.n > 0 ? json_of_texts(a, &k->groups) : NULL);
 	if (k->revoked_before_s > 0)
 		json_set_int(a, json, "revokedBefore", k->revoked_before_s);
+	json_set(a, json, "grants", json_dup(a, k->grants));
 	return json;
 }
 
@@ -318,14 +321,25 @@ const char *application_owner(const struct json *object)
 	return json_get_str(json_get(object, "spec"), "owner");
 }
 
-struct vec application_api_ids(struct arena *a, const struct json *object)
+char *application_grant_tag(struct arena *a, const char *api, const char *scope)
 {
-	struct vec ids = { 0 };
+	return arena_printf(a, "%s %s", api, scope);
+}
+
+struct vec application_tags(struct arena *a, const struct json *object)
+{
+	struct vec tags = { 0 };
 
 	json_foreach (s, json_path(object, "spec", "subscriptions", NULL))
 		if (json_get_str(s, "api"))
-			vec_add(a, &ids, arena_dup(a, json_get_str(s, "api")));
-	return ids;
+			vec_add(a, &tags, arena_dup(a, json_get_str(s, "api")));
+	json_foreach (k, json_path(object, "spec", "keys", NULL))
+		json_foreach (scopes, json_get(k, "grants"))
+			json_foreach (scope, scopes)
+				vec_add(a, &tags,
+					application_grant_tag(
+						a, json_key(scopes), json_str(scope)));
+	return tags;
 }
 
 struct subscription *application_subscription(const struct application *app, const char *api)

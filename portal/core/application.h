@@ -65,6 +65,9 @@ struct client_key {
 	 * unless a sign-in has recorded the owner's groups (people/binding.h). */
 	struct vec groups;
 	int64_t revoked_before_s; /* part of the ids of its tokens: see key_advance_id */
+	/* {"<API's id>": ["<scope>"]} for the tokens with the present id, or NULL (token/grants.h).
+	 */
+	const struct json *grants;
 };
 
 bool secret_is_live(const struct key_secret *s, int64_t now_s);
@@ -155,9 +158,10 @@ void applications_each(const struct indexer *x, const char *owner, const char *t
 /* Returns the owner of a PortalApplication. The indexer groups applications by it. */
 const char *application_owner(const struct json *object);
 
-/* Returns the API ids (const char *) of a PortalApplication's subscriptions, which are its tags in
- * the indexer. */
-struct vec application_api_ids(struct arena *a, const struct json *object);
+/* Returns a PortalApplication's tags (const char *) in the indexer: the API ids of its
+ * subscriptions, and an application_grant_tag for each of its grants. */
+struct vec application_tags(struct arena *a, const struct json *object);
+char *application_grant_tag(struct arena *a, const char *api, const char *scope);
 
 struct subscription *application_subscription(const struct application *app, const char *api);
 

@@ -24,8 +24,8 @@ static const char *settings_group(const struct json *config_map)
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url)
 {
 	*p = (struct portal){ .ns = ns, .system_ns = system_ns, .url = url };
-	p->applications = indexer_new((struct indexer_options){
-		.group = application_owner, .tags = application_api_ids });
+	p->applications = indexer_new(
+		(struct indexer_options){ .group = application_owner, .tags = application_tags });
 	p->portal_apis = indexer_new((struct indexer_options){ .leave_out = "document" });
 	p->apis = indexer_new((struct indexer_options){ .group = NULL });
 	p->settings = indexer_new((struct indexer_options){ .group = settings_group });

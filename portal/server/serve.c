@@ -35,6 +35,7 @@
 #include "portal/server/totals_reader.h"
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
+#include "portal/token/revocation/lost_scopes.h"
 #include "portal/token/spared.h"
 #include "portal/token/task.h"
 #include "portal/web/server.h"
@@ -72,6 +73,10 @@ struct serving {
 	struct dispatcher *dispatcher;
 	struct web_server *server;
 	int64_t metrics_due_us;
+	struct {
+		int64_t second;
+		uint64_t revision;
+	} scopes; /* the last result of synced_scopes_revision */
 };
 
 static int64_t now_us(const struct serving *s)
@@ -260,6 +265,23 @@ static uint64_t synced_apis_revision(void *arg)
 	return catalog > 0 ? catalog + indexer_changes(s->portal.apis) : 0;
 }
 
+/* Scopes depend on the catalog, on people's groups and on the owners of applications. The latter
+ * two can change with every request, so the result changes at most once a second. */
+static uint64_t synced_scopes_revision(void *arg)
+{
+	struct serving *s = arg;
+	const uint64_t catalog = synced_catalog_revision(arg);
+	const int64_t second = now_us(s) / 1000000;
+
+	if (catalog == 0)
+		return 0;
+	if (second != s->scopes.second)
+		s->scopes.revision = catalog + indexer_changes(s->portal.settings) +
+				     indexer_changes(s->portal.applications);
+	s->scopes.second = second;
+	return s->scopes.revision;
+}
+
 static uint64_t loaded_revision(void *arg)
 {
 	const struct serving *s = arg;
@@ -291,6 +313,7 @@ static void set_tasks(struct serving *s)
 		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
 		{ "spared API keys", MINUTE_S, spared_keys_maintain, NULL, s,
 			synced_apis_revision },
+		{ "lost scopes", MINUTE_S, lost_scopes_revoke, NULL, s, synced_scopes_revision },
 		{ "API statuses", MINUTE_S, statuses_publish, NULL, s, synced_catalog_revision },
 		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials, s,
 			NULL },

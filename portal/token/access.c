@@ -13,6 +13,7 @@
 #include "portal/keys/seal.h"
 #include "portal/token/claims.h"
 #include "portal/token/client.h"
+#include "portal/token/grants.h"
 #include "portal/token/revocation/denylist.h"
 
 enum {
@@ -34,37 +35,34 @@ const char *access_key_id(struct txn *t, const struct application *app, enum key
 	return revoked_s == 0 ? id : arena_printf(t->arena, "%s-%lld", id, (long long)revoked_s);
 }
 
-/* Gives the key a new id if its current one is revoked. The denylist can revoke an id without
- * updating the application. */
+/* Gives the key a new id if its current one is revoked, which the denylist can do without updating
+ * the application. An id whose tokens have a lost scope is revoked first, or the new token would
+ * end together with them. */
 static bool key_id_renew(struct txn *t, struct application *app, enum key_type type)
 {
-	const int64_t before_s = app->keys[type].revoked_before_s;
-
 	for (;;) {
 		const char *all = arena_printf(t->arena, "%s.*", access_key_id(t, app, type));
 		bool is_revoked;
 
 		if (!denylist_has(t, app, all, &is_revoked))
 			return false;
-		if (!is_revoked)
-			break;
+		if (!is_revoked && !grants_are_outdated(t, app, type))
+			return true;
+		if (!is_revoked && !denylist_add(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
+			return false;
 		key_advance_id(&app->keys[type], t->now_s);
 	}
-	if (app->keys[type].revoked_before_s != before_s)
-		txn_update(t, app->object, application_json(t->arena, app, t->portal->ns));
-	return true;
 }
 
 /* Returns the jti for a new token. Returns NULL if the handler must return (see txn.h). */
 static char *access_new_id(
-	struct txn *t, const struct application *app, enum key_type type, int64_t generation)
+	struct txn *t, struct application *app, enum key_type type, int64_t generation)
 {
 	uint64_t bits[2] = { t->clock->random(t->clock->self), t->clock->random(t->clock->self) };
-	struct application renewed = *app;
 
-	if (!suspension_require_none(t, app->owner) || !key_id_renew(t, &renewed, type))
+	if (!suspension_require_none(t, app->owner) || !key_id_renew(t, app, type))
 		return NULL;
-	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, &renewed, type),
+	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, app, type),
 		(long long)generation, base64url_encode(t->arena, bits, sizeof(bits)));
 }
 
@@ -99,11 +97,12 @@ static void add_standard_claims(struct txn *t, struct json *claims, const char *
 	json_set_str(t->arena, claims, "jti", jti);
 }
 
-bool access_token_issue_for(struct txn *t, const struct application *app, enum key_type type,
+/* Issues a token, and updates the key's id and grants in `app`. */
+static bool token_make(struct txn *t, struct application *app, enum key_type type,
 	const struct access_request *request, struct access_token *ret)
 {
 	const struct keyring *k = keyring_get(t);
-	const struct client_key *key = &app->keys[type];
+	struct client_key *key = &app->keys[type];
 	const char *jti = k ? access_new_id(t, app, type, request->generation) : NULL;
 	struct vec apis = claims_apis(t, app, type, &request->resources);
 	struct json *claims;
@@ -112,22 +111,36 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 		return false;
 	ret->expires_in_s = life_of(key, request);
 	ret->scope = claims_scope(t, app, type, &apis, request->scope);
+	apis = claims_apis_with_scope(t, &apis, ret->scope);
+	grants_record(t, key, &apis, ret->scope);
 	if (str_eq_nocase(app->token_type, "OAUTH")) { /* WSO2's name for opaque tokens */
 		ret->text = opaque_token_make(t, client_id(t->arena, app->id, type), request, jti,
 			ret->scope, t->now_s + ret->expires_in_s);
 		return ret->text != NULL;
 	}
-	apis = claims_apis_with_scope(t, &apis, ret->scope);
 	claims = claims_of(t, app, type, &apis, MAX_CLAIMS - OTHER_CLAIMS - strlen(ret->scope));
 	add_standard_claims(t, claims, jti, ret->scope, t->now_s, t->now_s + ret->expires_in_s);
 	ret->text = signing_token(t->arena, &k->keys[KEYRING_CURRENT], claims);
 	return true;
 }
 
-bool access_token_issue(struct txn *t, const struct application *app, enum key_type type,
+bool access_token_issue_for(struct txn *t, const struct application *app, enum key_type type,
+	const struct access_request *request, struct access_token *ret)
+{
+	struct application updated = *app;
+
+	if (!token_make(t, &updated, type, request, ret))
+		return false;
+	if (updated.keys[type].revoked_before_s != app->keys[type].revoked_before_s ||
+		updated.keys[type].grants != app->keys[type].grants)
+		txn_update(t, app->object, application_json(t->arena, &updated, t->portal->ns));
+	return true;
+}
+
+bool access_token_issue(struct txn *t, struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret)
 {
-	return access_token_issue_for(t, app, type,
+	return token_make(t, app, type,
 		&(struct access_request){
 			.scope = scope, .generation = app->keys[type].generation },
 		ret);

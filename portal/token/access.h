@@ -28,8 +28,8 @@ struct access_token {
 
 /* Issues a token for the application's subscriptions, as far as they fit into ACCESS_MAX_BYTES.
  * `scope` is a space-separated list or NULL, and claims_scope decides which scopes are granted.
- * Returns false if the handler must return (see txn.h). */
-bool access_token_issue(struct txn *t, const struct application *app, enum key_type type,
+ * The caller must write the application. Returns false if the handler must return (see txn.h). */
+bool access_token_issue(struct txn *t, struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret) MUST_CHECK;
 
 struct access_request {
@@ -41,7 +41,8 @@ struct access_request {
 	int64_t generation;
 };
 
-/* Works like access_token_issue, with all the options of a token request. */
+/* Works like access_token_issue, with all the options of a token request. This function writes
+ * the application itself, in the rare case that it has changed. */
 bool access_token_issue_for(struct txn *t, const struct application *app, enum key_type type,
 	const struct access_request *request, struct access_token *ret) MUST_CHECK;
 

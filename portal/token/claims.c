@@ -109,28 +109,31 @@ static bool has_required_group(const struct vec *groups, const struct json *role
 	return json_len(roles) == 0;
 }
 
-enum scope_access {
-	SCOPE_UNDECLARED,
-	SCOPE_ALLOWED,
-	SCOPE_DENIED,
-};
-
-/* Returns whether a member of these groups may have the scope. A token has one list of scopes for
- * all its APIs, so each API that declares the name must allow it. */
-static enum scope_access scope_check(
-	const struct vec *groups, const struct vec *apis, const char *word)
+bool claims_scope_is_declared(const struct vec *apis, const char *name)
 {
-	enum scope_access access = SCOPE_UNDECLARED;
-
 	vec_foreach (const struct subscribed *, s, apis)
-		json_foreach (scope, s->api->scopes) {
-			if (!str_eq(json_get_str(scope, "name"), word))
-				continue;
-			if (!has_required_group(groups, json_get(scope, "roles")))
-				return SCOPE_DENIED;
-			access = SCOPE_ALLOWED;
-		}
-	return access;
+		json_foreach (scope, s->api->scopes)
+			if (str_eq(json_get_str(scope, "name"), name))
+				return true;
+	return false;
+}
+
+bool claims_scope_is_denied(const struct vec *groups, const struct entry *e, const char *name)
+{
+	json_foreach (scope, e->scopes)
+		if (str_eq(json_get_str(scope, "name"), name) &&
+			!has_required_group(groups, json_get(scope, "roles")))
+			return true;
+	return false;
+}
+
+/* A token has one list of scopes for all its APIs, so each of them must allow a scope. */
+static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, const char *name)
+{
+	vec_foreach (const struct subscribed *, s, apis)
+		if (claims_scope_is_denied(groups, s->api, name))
+			return false;
+	return true;
 }
 
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
@@ -144,10 +147,10 @@ const char *claims_scope(struct txn *t, const struct application *app, enum key_
 	str_init(&granted, t->arena, strlen(rest) + sizeof(APPLICATION_SCOPE " default"));
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
-		if (*word && scope_check(&groups, apis, word) == SCOPE_ALLOWED)
+		if (*word && claims_scope_is_declared(apis, word) &&
+			scope_is_allowed(&groups, apis, word))
 			str_addf(&granted, " %s", word);
-	if (str_eq(granted.ptr, APPLICATION_SCOPE) &&
-		scope_check(&groups, apis, "default") != SCOPE_DENIED)
+	if (str_eq(granted.ptr, APPLICATION_SCOPE) && scope_is_allowed(&groups, apis, "default"))
 		str_add(&granted, " default");
 	return granted.ptr;
 }

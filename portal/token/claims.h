@@ -29,6 +29,12 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 /* Returns the groups (const char *) in the owner's binding, or the group of a team. */
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type);
 
+/* Returns whether one of the APIs (struct subscribed *) declares the scope. */
+bool claims_scope_is_declared(const struct vec *apis, const char *name);
+
+/* Returns whether the API restricts the scope to other groups than these. */
+bool claims_scope_is_denied(const struct vec *groups, const struct entry *e, const char *name);
+
 /* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none
  * restricts it to groups that the owner is not in. Every token also gets "am_application_scope".
  * A token without another scope gets "default", unless an API restricts that name, too. */

@@ -8,6 +8,7 @@
 #include "portal/people/people.h"
 #include "portal/server/routes.h"
 #include "portal/server/tasks.h"
+#include "portal/token/revocation/lost_scopes.h"
 #include "portal/token/spared.h"
 #include "portal/token/task.h"
 #include "tests/access/installation/installation.h"
@@ -52,7 +53,8 @@ static void object_deliver(struct installation *in, struct ref ref, const struct
 void portal_start(struct installation *in)
 {
 	static txn_fn *const tasks[] = { task_ensure_certificates, token_maintain_keys,
-		task_announce, people_ensure_local_user, identity_maintain, spared_keys_maintain };
+		task_announce, people_ensure_local_user, identity_maintain, spared_keys_maintain,
+		lost_scopes_revoke };
 
 	portal_init(&in->portal, "wso2", SYSTEM_NAMESPACE, "https://portal.example");
 	for (int kind = 0; kind < KIND_COUNT; kind++)
@@ -75,6 +77,8 @@ void portal_catch_up(struct installation *in)
 		if (c->ref.kind == KIND_PORTAL_API || c->ref.kind == KIND_API)
 			task_run(in, spared_keys_maintain);
 	}
+	if (in->changes.n > 0)
+		task_run(in, lost_scopes_revoke);
 	in->changes.n = 0;
 }
 

@@ -2,8 +2,10 @@
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/signature.h"
 #include "gateway/core/auth/jwt/token.h"
+#include "portal/core/indexer.h"
 #include "portal/people/binding.h"
 #include "portal/token/access.h"
+#include "portal/token/revocation/lost_scopes.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *get_token(struct scene *s, const char *more)
@@ -141,6 +143,48 @@ static void scope_of_one_api_does_not_lift_the_restriction_of_another(void **sta
 		"am_application_scope read");
 	assert_string_equal(json_get_str(claims(s, get_token(s, only_menu)), "scope"),
 		"am_application_scope write");
+}
+
+static bool token_is_active(struct scene *s, const char *text)
+{
+	const struct answer a = scene_post(s, "/oauth2/introspect", scene_client(s, APPLICATION),
+		arena_printf(s->a, "token=%s", text));
+
+	assert_int_equal(a.status, 200);
+	return json_get_bool(a.json, "active", false);
+}
+
+static void only_the_first_token_with_a_scope_writes_the_application(void **state)
+{
+	struct scene *s = *state;
+	const struct json *before = scene_application(s).object;
+
+	get_token(s, "");
+	assert_true(json_equal(scene_application(s).object, before));
+	get_token(s, "&scope=read");
+	assert_false(json_equal(scene_application(s).object, before));
+	before = scene_application(s).object;
+	get_token(s, "&scope=read write");
+	assert_true(json_equal(scene_application(s).object, before));
+}
+
+static void a_token_that_follows_a_lost_scope_outlives_the_earlier_ones(void **state)
+{
+	struct scene *s = *state;
+	const char *earlier = get_token(s, "&scope=read");
+	struct json *api =
+		json_dup(s->a, indexer_get(s->portal.portal_apis, s->a, "shop", "online-store"));
+
+	assert_int_equal(scene_run(s, lost_scopes_revoke).response.status, 204);
+	assert_true(token_is_active(s, earlier));
+	json_set(s->a, json_sub(s->a, api, "spec"), "scopes",
+		json_format(s->a, "[{'name':'read','roles':['hr']}]"));
+	scene_put(s, json_text(s->a, api));
+	const char *later = get_token(s, "&scope=read");
+
+	assert_int_equal(scene_run(s, lost_scopes_revoke).response.status, 204);
+	assert_false(token_is_active(s, earlier));
+	assert_true(token_is_active(s, later));
 }
 
 static void default_scope_can_be_restricted_like_any_other(void **state)
@@ -295,6 +339,8 @@ int main(void)
 		TEST(token_has_the_claims_of_the_manual),
 		TEST(token_id_is_used_once),
 		TEST(scope_needs_its_group),
+		TEST(only_the_first_token_with_a_scope_writes_the_application),
+		TEST(a_token_that_follows_a_lost_scope_outlives_the_earlier_ones),
 		TEST(default_scope_can_be_restricted_like_any_other),
 		TEST(scope_of_one_api_does_not_lift_the_restriction_of_another),
 		TEST(blocked_subscription_is_not_in_the_token),
