@@ -171,6 +171,11 @@ static bool has_same_name(const struct document_identity *d, const struct entry 
 	return has_same_title(d, e) && str_eq(d->version, e->version);
 }
 
+static bool has_same_base_path_and_title(const struct document_identity *d, const struct entry *e)
+{
+	return has_same_base_path(d, e) && has_same_title(d, e);
+}
+
 static bool is_current(const struct document_identity *d, const struct entry *e UNUSED)
 {
 	return !d->is_removed;
@@ -223,12 +228,19 @@ static bool api_is_recreated(const struct api_identity *api)
 	return api->absent_s > 0 || (uid && api->uid && !str_eq(uid, api->uid));
 }
 
+/* Returns the first rule. Names such as "api" and base paths such as /v1 are often used again for
+ * something else, so they do not identify a document after a deletion. */
+static match_fn *first_rule(const struct api_identity *api)
+{
+	return api_is_recreated(api) ? has_same_base_path_and_title : has_same_base_path;
+}
+
 static void complete_set_match(struct api_identity *api, const struct vec *entries)
 {
 	const bool has_only_document =
 		entries->n == 1 && documents_count(api, NULL, is_current) == 1;
 
-	pairs_match(api, entries, has_same_base_path);
+	pairs_match(api, entries, first_rule(api));
 	pairs_match(api, entries, has_returned);
 	pairs_match(api, entries, has_same_name);
 	pairs_match(api, entries, has_same_title);
@@ -241,7 +253,7 @@ static void partial_set_match(struct api_identity *api)
 {
 	vec_foreach (struct document_identity *, d, &api->documents)
 		vec_foreach (struct entry *, e, &api->running)
-			if (has_same_base_path(d, e))
+			if (first_rule(api)(d, e))
 				d->running = e;
 }
 

@@ -5,7 +5,7 @@
  * each API. A recreated API therefore keeps them.
  *
  * A running document gets the id of the stored document that, in this order,
- * 1. has its base path;
+ * 1. has its base path, and also its title if the API was deleted since;
  * 2. was removed earlier, and had its base path and title;
  * 3. has its title and version, or else its title, if no other document had or has that;
  * 4. was the API's only document, if the API still has only one and was not deleted since.
