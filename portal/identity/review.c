@@ -8,6 +8,7 @@
 #include "portal/core/owner.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/rest/application/blocked_owners.h"
@@ -52,6 +53,8 @@ static const char *refusal_find(struct txn *t, const struct application *app,
 
 	if (!people_may_see(&owner, e))
 		return "is not known to be offered to this owner";
+	if (suspension_of(t, app->owner))
+		return "accepts no suspended owner";
 	if (!plan)
 		return "does not offer this plan";
 	if ((json_get_bool(plan, "approval", true) ||
