@@ -18,11 +18,11 @@ class Failure(Exception):
 
 
 def openapi(document, base_path, binds_scope=True):
-    """Returns a document whose operation /admin needs the scope admin, whose /me needs none, and whose /status is open."""
+    """Returns a document whose operation /admin needs its scope, whose /me needs none, and whose /status is open."""
     responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
-    flow = {"tokenUrl": "https://portal.example/token", "scopes": {"admin": "administration"}}
+    flow = {"tokenUrl": "https://portal.example/token", "scopes": {document.scope: "administration"}}
     if binds_scope and document.admins != "all":
-        flow["x-scopes-bindings"] = {"admin": document.admins}
+        flow["x-scopes-bindings"] = {document.scope: document.admins}
     return json.dumps({
         "openapi": "3.0.3",
         "info": {"title": document.title, "version": document.version},
@@ -31,7 +31,7 @@ def openapi(document, base_path, binds_scope=True):
         "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
         "paths": {"/me": {"get": {"responses": responses}},
                   "/status": {"get": {"x-wso2-disable-security": True, "responses": responses}},
-                  "/admin": {"get": {"security": [{"oauth": ["admin"]}], "responses": responses}}},
+                  "/admin": {"get": {"security": [{"oauth": [document.scope]}], "responses": responses}}},
     })
 
 
@@ -64,7 +64,8 @@ class Cluster:
         self.pods = {}
         self.apply("ConfigMap", SYSTEM, "controller-config", data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"})
         self.apply("ConfigMap", PORTAL, "portal-people",
-                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers", "namespacePublishers": "team=prod"})
+                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers", "admins": "admins",
+                         "namespacePublishers": "team=prod"})
         self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
 
     def apply(self, kind, namespace, name, **fields):
@@ -102,14 +103,29 @@ class Cluster:
         self.apply_api(api, manifest)
         self.roll_out(api)
 
+    def history(self, api):
+        """Returns the digests of the API's images, the newest first."""
+        return [entry["digest"] for entry in self.installation.get("API", *api.split("/"))["status"]["history"]]
+
+    def apply_rollback(self, api, newest, digest):
+        self.apply_api(api, newest, rollbackTo=digest)
+
+    def roll_back(self, api, newest, digest, old):
+        self.apply_rollback(api, newest, digest)
+        self.documents[api] = self.texts_of(api, old)
+        self.roll_out(api)
+
+    def texts_of(self, api, manifest):
+        """Returns the documents by ConfigMap. Those are named by their content, as with kustomize, so the API's generation shows each edit."""
+        documents = [openapi(document, self.base_path(api, document), not manifest.scope_group) for document in manifest.documents]
+        return {f"{api.split('/')[1]}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in documents}
+
     def apply_api(self, api, manifest, **fields):
         namespace, name = api.split("/")
         for security in manifest.securities:
             if security != DEFAULT_SECURITY and (namespace, security) not in self.securities:
                 self.apply_security(namespace, security, denied=[])
-        documents = [openapi(document, self.base_path(api, document), not manifest.scope_group) for document in manifest.documents]
-        # ConfigMaps are named by their content, as with kustomize, so the API's generation shows each edit.
-        texts = {f"{name}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in documents}
+        texts = self.texts_of(api, manifest)
         for config_map, text in texts.items():
             self.apply("ConfigMap", namespace, config_map, data={"openapi.json": text})
         self.documents[api] = texts
@@ -117,7 +133,7 @@ class Cluster:
         portal = {"category": api, "state": manifest.state, "approval": manifest.approval, **audience_fields(manifest.audience),
                   "plans": [{"name": plan} for plan in PLANS]}
         if manifest.scope_group:
-            portal["scopeGroups"] = {"admin": [manifest.scope_group]}
+            portal["scopeGroups"] = {scope: [group] for scope, group in manifest.scope_groups.items()}
         self.apply("API", namespace, name, spec={
             "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal} | fields)
 
@@ -145,9 +161,9 @@ class Cluster:
 
     def finish_build(self, namespace, name):
         record = self.installation.get("ConfigMap", namespace, f"{name}-dockerfile")
-        if not record:
+        annotations = record["metadata"]["annotations"] if record else {}
+        if "apim.wso2.com/build" not in annotations:  # a rollback needs no build
             return
-        annotations = record["metadata"]["annotations"]
         request = json.loads(annotations["apim.wso2.com/build"])
         result = json.dumps({"state": "ready", "inputHash": request["inputHash"], "force": "", "image": request["image"],
                              "digest": f"sha256:{request['inputHash']}", "source": "build"})

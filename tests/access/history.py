@@ -49,6 +49,7 @@ class History:
         self.portal = Portal(installation)
         self.steps = []
         self.deleted = {}  # the last manifest of each deleted API
+        self.images = {}  # the model's Image, by API and digest
         self.ids = {}  # the product's, for the model's entries, applications and subscriptions
         self.clients = {}  # each application's client_id and client_secret
         self.texts = {}  # of credentials
@@ -99,6 +100,7 @@ class History:
             if credential.only:
                 form["resource"] = f"urn:uuid:{self.ids[credential.only]}"
             self.texts[credential] = self.portal.ask(None, "POST", "/oauth2/token", form=form)["access_token"]
+        self.model.record_issued(credential)
         text = self.texts[credential]
         headers = {"api_key": text} if credential.kind == "key" else {"authorization": f"Bearer {text}"}
         self.callers[credential] = Caller(f"{application.owner}'s {credential.kind} from step {len(self.steps)}", headers,
@@ -184,6 +186,7 @@ class History:
             self.compare_catalogs(lists, now)
             return now
 
+        self.model.revoke_lost_scopes()
         self.wait(STEP_SECONDS)
         self.results = {}
         now = self.installation.eventually(check)

@@ -33,6 +33,10 @@ class SharedCluster(Cluster):
         self.apply_api(api, manifest, sharedGateway=GATEWAY)
         self.roll_out(api)
 
+    def apply_rollback(self, api, newest, digest):
+        self.apply_api(twin_of(api), newest, sharedGateway=GATEWAY, rollbackTo=self.history(twin_of(api))[self.history(api).index(digest)])
+        self.apply_api(api, newest, sharedGateway=GATEWAY, rollbackTo=digest)
+
     def delete(self, api):
         self.delete_api(api)
         self.delete_api(twin_of(api))

@@ -1,8 +1,8 @@
 """The rules of docs/concepts/access.md. This file imports nothing from the product, and never sees its responses."""
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 CLOCK_SKEW = 60
-PUBLISHER = "pat"
+PUBLISHER, ADMINISTRATOR = "pat", "ada"
 TEAM_PUBLISHER, TEAM_NAMESPACE = "sam", "prod"
 NOBODY = "nobody"  # an audience: the group that has no members
 JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
@@ -14,7 +14,8 @@ class Document:
     title: str
     version: str
     path: str
-    admins: str = "all"  # the group to which the scope admin is restricted
+    admins: str = "all"  # the group to which its scope is restricted
+    scope: str = "admin"  # that /admin needs. Tokens ask for no other scope than admin
 
     @property
     def name(self):
@@ -28,7 +29,25 @@ class Manifest:
     audience: str  # public, signedIn or a group
     approval: bool
     state: str = "PUBLISHED"
-    scope_group: str = None  # portal.scopeGroups restricts the scope admin, instead of the documents
+    scope_group: str = None  # portal.scopeGroups restricts the scopes, instead of the documents
+
+    @property
+    def scope_groups(self):
+        return {d.scope: self.scope_group for d in self.documents if self.scope_group}
+
+
+@dataclass
+class Image:
+    """An entry of an API's history."""
+    manifest: Manifest  # with which it was last rolled out
+    scope_groups: dict  # those that were last in force for it
+
+    def roll_back(self, newest):
+        """Returns what is served after a rollback to this image. Its own groups apply to the scopes that the newest image lacks."""
+        scopes = {d.scope for d in newest.documents}
+        self.scope_groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes} | newest.scope_groups
+        unrestricted = [replace(d, admins="all") if self.manifest.scope_group else d for d in self.manifest.documents]
+        return replace(newest, scope_group=None, documents=tuple(replace(d, admins=self.scope_groups.get(d.scope, d.admins)) for d in unrestricted))
 
 
 def stricter(one, other):
@@ -101,6 +120,12 @@ class Application:
     token_kind: str  # jwt or opaque
     subscriptions: list = field(default_factory=list)
     credentials: list = field(default_factory=list)
+    admin_at: set = field(default_factory=set)  # the entries at which its tokens have had the scope admin, since all were last revoked
+
+    def revoke_tokens(self):
+        self.admin_at = set()
+        for credential in self.credentials:
+            credential.is_revoked |= credential.kind != "key"
 
     def subscription(self, entry):
         return next((s for s in self.subscriptions if s.entry is entry), None)
@@ -164,8 +189,19 @@ class Model:
                 and s.entry.is_listed and not s.entry.is_removed and s.entry.state != "RETIRED"]
 
     def grants_admin(self, application, subscriptions):
-        restrictions = {s.entry.document.admins for s in subscriptions if s.entry.is_running}
+        restrictions = {s.entry.document.admins for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"}
         return bool(restrictions) and restrictions <= {"all", *self.groups[application.owner]}
+
+    def record_issued(self, credential):
+        if credential.has_admin:
+            credential.application.admin_at |= {s.entry for s in credential.covers if s.entry.is_running}
+
+    def revoke_lost_scopes(self):
+        """An application loses its tokens when it may no longer have a scope that one of them got. Its API keys have no scopes."""
+        for application in self.applications.values():
+            allowed = {"all", *self.groups[application.owner]}
+            if any(e.is_running and e.document.scope == "admin" and e.document.admins not in allowed for e in application.admin_at):
+                application.revoke_tokens()
 
     def credential(self, application, kind, lifetime, only=None):
         """Returns what a new credential would be. Tokens always ask for the scope admin."""
@@ -221,7 +257,7 @@ class Model:
             has_admin = credential.has_admin
         if not is_covered:
             return "not issued for this API"
-        return "no scope" if needs_admin and not has_admin else None
+        return "no scope" if needs_admin and not (has_admin and entry.document.scope == "admin") else None
 
     # ---- subscriptions ----
 
@@ -247,8 +283,9 @@ class Model:
         if subscription.status != "active" and not subscription.keeps_credentials:
             return
         subscription.keeps_credentials = False
+        application.revoke_tokens()
         for credential in application.credentials:
-            if credential.kind != "key" or (credential.depends_on(subscription) and not credential.is_forgotten):
+            if credential.depends_on(subscription) and not credential.is_forgotten:
                 credential.is_revoked = True
 
     def approve(self, application, subscription):
@@ -273,10 +310,11 @@ class Model:
         application.subscriptions.remove(subscription)
         if subscription.status != "active":
             return
+        application.revoke_tokens()
         for credential in application.credentials:
-            if credential.kind == "key" and not credential.depends_on(subscription):
+            if credential.kind != "key" or not credential.depends_on(subscription):
                 continue
-            if credential.kind == "key" and any(s.status == "active" and credential.depends_on(s) for s in application.subscriptions):
+            if any(s.status == "active" and credential.depends_on(s) for s in application.subscriptions):
                 name = credential.covers.pop(subscription, None)
                 credential.spared.setdefault(subscription.entry, None if subscription in credential.unbound else name)
             else:
@@ -294,12 +332,28 @@ class Model:
                 if not subscription or not (subscription.status == "active" or subscription.keeps_credentials):
                     self.revoke_spared(application, entry)
 
-    def delete_application(self, application):
+    def revoke_all(self, application):
+        application.revoke_tokens()
         for credential in application.credentials:
             credential.is_revoked = True
+
+    def remember_blocks(self, application):
         for s in application.subscriptions:
             if s.status == "blocked":
                 (s.is_through_import and s.entry.imported or s.entry).blocked_owners.add(application.owner)
+
+    def delete_application(self, application):
+        self.revoke_all(application)
+        self.remember_blocks(application)
+
+    def transfer(self, application, owner, keeps_credentials):
+        """Returns whether the credentials are revoked. `keeps_credentials` is None if the request leaves that open."""
+        revokes = application.owner in self.suspended if keeps_credentials is None else not keeps_credentials
+        if revokes:
+            self.revoke_all(application)
+        self.remember_blocks(application)
+        application.owner = owner
+        return revokes
 
     # ---- which API is which ----
 
@@ -310,7 +364,9 @@ class Model:
         """Returns the entry that each document continues, if there is one."""
         present = [e for e in self.entries if e.api == api and not e.is_removed]
         removed = [e for e in self.entries if e.api == api and e.is_removed]
-        rules = [(present, lambda d: d.path), (removed, lambda d: (d.path, d.title)), (present, lambda d: d.name), (present, lambda d: d.title)]
+        # After a deletion, the base path alone does not identify a document.
+        same_place = (lambda d: d.path) if api in self.manifests else (lambda d: (d.path, d.title))
+        rules = [(present, same_place), (removed, lambda d: (d.path, d.title)), (present, lambda d: d.name), (present, lambda d: d.title)]
         if len(present) == len(documents) == 1 and api in self.manifests:
             rules.append((present, lambda d: True))
         matches = {}

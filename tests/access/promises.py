@@ -67,6 +67,7 @@ class Promises:
             raise Failure(f"promise {promise}", text)
 
     def check(self, step, now):
+        self.before.documents.pop(self.newcomer, None)  # a deleted API may have had another document there
         self.check_refusals(now)
         self.check_restricting_edit(step, now)
         self.check_overrides(step, now)

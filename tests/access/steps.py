@@ -5,9 +5,9 @@ A step first checks that it is possible, and then changes both the product and t
 import hashlib
 from dataclasses import replace
 
-from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, audience_fields
+from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, Failure, audience_fields
 from history import DAY, PEOPLE, label
-from model import NOBODY, PUBLISHER, TEAM_PUBLISHER, Document, Manifest
+from model import ADMINISTRATOR, NOBODY, PUBLISHER, TEAM_PUBLISHER, Document, Image, Manifest
 from portal import PUBLISHING, SITE, STORE
 
 APIS = ["staging/hr", "prod/hr", "prod/canteen"]
@@ -17,6 +17,7 @@ PATHS = ["/a", "/a", "/b", "/c"]
 ADMINS = ["admins=all", "admins=all", "admins=hr", "admins=sales"]
 AUDIENCES = ["public", "signedIn", "signedIn", "hr", "sales"]
 APPROVALS = ["approval=no", "approval=no", "approval=yes"]
+KEEPS = ["keep=default", "keep=default", "keep=true", "keep=false"]
 STATES = ["PUBLISHED", "PUBLISHED", "PUBLISHED", "DEPRECATED", "CREATED", "BLOCKED", "RETIRED"]
 SECURITIES = {
     "jwt": (DEFAULT_SECURITY, "keys"),
@@ -107,6 +108,10 @@ def applications(model):
     return list(model.applications)
 
 
+def suspended_applications(model):
+    return [name for name, application in model.applications.items() if application.owner in model.suspended]
+
+
 def subscriptions(model):
     return [f"{name} {label(s.entry)}" for name, application in model.applications.items() for s in application.subscriptions]
 
@@ -144,10 +149,19 @@ def apply(h, api, manifest):
     require(len({d.path for d in manifest.documents}) == len({d.name for d in manifest.documents}) == len(manifest.documents))
     if h.is_portal_down:
         h.installation.stop_portal()
+    expect_served(h, api, manifest)
+    deploy_image(h, api, manifest)
+
+
+def expect_served(h, api, manifest):
     h.promises.record_edit(api, h.model.manifests.get(api) or h.deleted.get(api, manifest), manifest)
     h.served |= {(api, d.path, d.title) for d in manifest.documents}
     h.model.deploy(api, manifest)
+
+
+def deploy_image(h, api, manifest):
     h.cluster.deploy(api, manifest)
+    h.images[api, h.cluster.history(api)[0]] = Image(manifest, manifest.scope_groups)
 
 
 def edit_manifest(h, api, **fields):
@@ -199,9 +213,9 @@ def recreate(h, api):
 
 @step(8, apis, TITLES, VERSIONS, PATHS)
 def reuse_name(h, api, title, version, path):
-    """Deletes an API, and gives its name to one with a title and a base path that it has never had."""
+    """Deletes an API, and gives its name to one with a title that it has never had."""
     manifest, document = require(h.model.manifests.get(api)), Document(title, version, path)
-    require(not any(served[0] == api and (path in served or title in served) for served in h.served))
+    require(not any(served[0] == api and title in served for served in h.served))
     if h.is_portal_down:
         h.installation.stop_portal()
     delete(h, api)
@@ -261,6 +275,31 @@ def declare_scope(h, api, admins):
     edit_manifest(h, api, scope_group=None if group == "all" else group, documents=tuple(replace(d, admins=group) for d in documents_of(h, api)))
 
 
+@step(6, apis, ["admin", "root", "root"], ADMINS)
+def rename_scope(h, api, scope, admins):
+    """A release renames the scope, and its entry in scopeGroups."""
+    group = admins.removeprefix("admins=")
+    edit_manifest(h, api, scope_group=None if group == "all" else group, documents=tuple(replace(d, scope=scope, admins=group) for d in documents_of(h, api)))
+
+
+@step(16, apis, ["1", "1", "2"])
+def roll_back(h, api, position):
+    """The next edit of the manifest ends the rollback, and starts from the documents that are served."""
+    require(api in h.model.manifests)
+    digests = h.cluster.history(api)
+    digest = require(digests[int(position):])[0]
+    newest, image = h.images[api, digests[0]].manifest, h.images[api, digest]
+    served = image.roll_back(newest)
+    expect_served(h, api, served)
+    h.cluster.roll_back(api, newest, digest, image.manifest)
+
+
+@step(10, apis)
+def end_rollback(h, api):
+    require(api in h.model.manifests)
+    apply(h, api, h.images[api, h.cluster.history(api)[0]].manifest)
+
+
 @step(5, apis, AUDIENCES, APPROVALS)
 def declare(h, api, audience, approval):
     edit_manifest(h, api, audience=audience, approval=approval == "approval=yes")
@@ -306,7 +345,7 @@ def try_old_image(h, api):
     h.cluster.apply_api(api, manifest, image="registry.example/old:1", imageStageVersion=6)
     for _ in ("the Deployment", "the status"):
         h.installation.reconcile("API", *api.split("/"))
-    h.cluster.deploy(api, manifest)
+    deploy_image(h, api, manifest)
 
 
 # ---- the publisher ----
@@ -449,6 +488,32 @@ def delete_application(h, name):
     h.model.applications[name].credentials = application.credentials[-2:]
 
 
+@step(5, applications, PEOPLE, KEEPS)
+def transfer(h, name, person, keep):
+    application, keeps = find_application(h, name), keep.removeprefix("keep=")
+    require(application.credentials and person != application.owner and person not in h.model.suspended)
+    h.sign_in(ADMINISTRATOR, ["admins"])
+    query = {"owner": person} | ({} if keeps == "default" else {"keepCredentials": keeps})
+    response = h.portal.ask(ADMINISTRATOR, "POST", f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner", **query)
+    is_revoked = h.model.transfer(application, person, {"true": True, "false": False}.get(keeps))
+    for credential in application.credentials:
+        h.callers[credential].owner = person
+    if is_revoked:
+        h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
+        h.portal.send(None, "POST", "/oauth2/token", form={"grant_type": "client_credentials", **h.clients[application]}, expect=(401,))
+        key = h.portal.ask(person, "POST", f"{SITE}/applications/{h.ids[application]}/keys", {"keyType": "PRODUCTION"})
+        h.clients[application]["client_secret"] = key["consumerSecret"]
+    if response.get("credentialsRevoked", False) != is_revoked:
+        raise Failure("wrong report", f"the transfer responds with {response}")
+
+
+@step(30, suspended_applications, PEOPLE, KEEPS)
+def hand_over(h, name, person, keeps):
+    """An administrator gives a suspended person's application to a colleague."""
+    require(find_application(h, name).owner in h.model.suspended)
+    transfer(h, name, person, keeps)
+
+
 @step(3, applications)
 def rotate_secret(h, name):
     application = find_application(h, name)
@@ -558,8 +623,9 @@ def empty_groups(h, person):
 def delete_record(h, person):
     """The person's application gets a token while there is no record. Then the person signs in again."""
     application, groups = h.model.applications[person], h.model.groups[person]
-    require(h.model.usable_subscriptions(application, None) and person not in h.model.suspended)
+    require(h.model.usable_subscriptions(application, None) and application.owner == person and person not in h.model.suspended)
     h.model.groups[person] = []
+    h.model.revoke_lost_scopes()
     h.installation.delete("ConfigMap", PORTAL, record_name(person))
     h.installation.eventually(lambda: h.portal.send(person, "GET", "/auth/me", expect=(401,)))
     issue(h, application, "token", DAY)
