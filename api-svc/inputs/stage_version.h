@@ -27,6 +27,7 @@ enum {
 	STAGE_VERSION_CALLERS_SCHEME = 8, /* HTTPS only judges the scheme that a proxy reports */
 	STAGE_VERSION_EARLY_REFUSALS = 8, /* survives them beside a response cache */
 	STAGE_VERSION_ENDPOINT_PATHS = 8, /* finds the rivals of an operation's own endpoint */
+	STAGE_VERSION_CACHE_IN_PLACE = 9,
 	STAGE_VERSION_RETRIED_STATUS = 9, /* a status in retryOn concerns only its own call */
 };
 

@@ -207,6 +207,20 @@ static const char *unconfirmed_secret(const struct inputs *in)
 	return meta_annotation(live_template(in), ANNOTATION_UNCONFIRMED);
 }
 
+/* Returns what the image writes into nginx.conf. An older one has the response cache only if a
+ * document turns it on. */
+static const char *listeners_text(const struct inputs *in, const struct contract *c)
+{
+	const char *text = contract_listener_text(in->arena, c);
+	bool caches = false;
+
+	if (in->image_stage_version >= STAGE_VERSION_CACHE_IN_PLACE)
+		return text;
+	for (size_t i = 0; i < c->n_apis; i++)
+		caches |= c->apis[i].traffic.cache_s > 0;
+	return arena_printf(in->arena, "%s, cache %s", text, caches ? "on" : "off");
+}
+
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod)
 {
@@ -222,8 +236,7 @@ void stage_fill(
 	}
 	json_set_str(a, pod->annotations, ANNOTATION_DOCUMENTS, stage.documents_sha256);
 	json_set_str(a, pod->annotations, ANNOTATION_UNCONFIRMED, unconfirmed_secret(in));
-	json_set_str(
-		a, pod->annotations, ANNOTATION_LISTENERS, contract_listener_text(a, b->contract));
+	json_set_str(a, pod->annotations, ANNOTATION_LISTENERS, listeners_text(in, b->contract));
 	/* stage_name_secret adds the Secret to this volume once the pod is complete. */
 	pod->stage = json_format(a, "{'name':%s}", POD_STAGE_VOLUME);
 	pod_mount(pod, pod->stage, STAGE_FOLDER, NULL);

@@ -38,14 +38,10 @@ void member_validate(struct inputs *in)
 
 void member_validate_features(struct inputs *in, const struct contract *c)
 {
-	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++) {
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
 		if (api->transport.client_cert != CLIENT_CERT_NONE)
 			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 				"x-wso2-mutual-ssl: client certificates need the API's own pods; remove the extension, " REMEDY);
-		if (api->traffic.cache_s > 0)
-			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-				"x-wso2-response-cache: the response cache needs the API's own pods; remove the extension, " REMEDY);
-	}
 }
 
 static bool security_has_users(const struct inputs *in, const char *name)

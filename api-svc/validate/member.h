@@ -10,7 +10,7 @@ struct inputs;
 /* Checks the member's variables and backends. */
 void member_validate(struct inputs *in);
 
-/* Refuses client certificates and the response cache. */
+/* Refuses client certificates. */
 void member_validate_features(struct inputs *in, const struct contract *c);
 
 /* Checks what was compiled: its features, its size, and that a provided image has the same

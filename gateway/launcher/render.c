@@ -17,11 +17,6 @@ enum {
 	LEAST_BUFFER_KB = 34, /* a token of 16 KiB, and the headers that follow it */
 };
 
-/* 2 MB of keys are about 16,000 responses. */
-#define CACHE                                                                                      \
-	"proxy_cache_path %s/cache levels=1:2 keys_zone=answers:2m max_size=64m inactive=1d "      \
-	"use_temp_path=off;"
-
 /* Many clients read a refusal only after they have sent their body, which may pause as long as an
  * accepted one. Set for a whole server, this would also delay the end of HTTP/2 connections. */
 #define LINGERING "\t\t\tlingering_timeout 60s;\n\t\t\tlingering_time 1h;\n"
@@ -156,7 +151,6 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 	const struct surroundings *around, struct err *err)
 {
 	const bool ipv6 = around->ipv6;
-	const char *cached = c->caches_responses ? cached_location : "";
 	const char *http = listen_text(a, s, ipv6, s->http_port, c->http_port, "");
 	const char *https = tls_listen_text(a, s, around, c->http2, s->https_port, c->https_port);
 	const char *tokens = tls_listen_text(a, s, around, c->http2, s->token_port, c->token_port);
@@ -165,7 +159,6 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		/* nginx' 0 is no limit; a contract's 0 is as good as 1. */
 		{ "BODY_BYTES",
 			number_text(a, c->max_body_bytes < 0 ? 0 : MAX(c->max_body_bytes, 1)) },
-		{ "CACHE", c->caches_responses ? arena_printf(a, CACHE, s->run_dir) : "" },
 		{ "CLIENT_BUDGET", number_text(a, s->client_budget) },
 		{ "CLIENT_CERTIFICATES",
 			c->asks_for_certificates ? clients_text(a, s, around->client_trust) : "" },
@@ -176,8 +169,9 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "DRAIN_SECONDS", number_text(a, s->drain_s) },
 		{ "HEADER_KB", number_text(a, MAX(header_kb, LEAST_BUFFER_KB)) },
 		{ "HOSTS", s->hosts },
-		{ "HTTPS_SERVER", arena_printf(a, API_SERVER, https, cached) },
-		{ "HTTP_SERVER", s->https_only ? "" : arena_printf(a, API_SERVER, http, cached) },
+		{ "HTTPS_SERVER", arena_printf(a, API_SERVER, https, cached_location) },
+		{ "HTTP_SERVER",
+			s->https_only ? "" : arena_printf(a, API_SERVER, http, cached_location) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
 		{ "MEMORY_LIMIT_FILE", path_text(a, around->memory_limit_file) },

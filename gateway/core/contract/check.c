@@ -276,14 +276,23 @@ static bool paths_differ(struct loader *l, const struct contract_api *api)
 				"paths: two templates match the same requests, \"%.200s\"", same);
 }
 
+static void operations_inherit(struct contract_api *api)
+{
+	for (size_t i = 0; i < api->n_paths; i++)
+		for (size_t k = 0; k < api->paths[i].n_operations; k++) {
+			struct contract_operation *op = &api->paths[i].operations[k];
+
+			operation_inherit(api, op);
+			api->caches_responses |= op->traffic->cache_s > 0;
+		}
+}
+
 bool api_finish(struct loader *l, void *object)
 {
 	struct contract_api *api = object;
 
 	l->c->asks_for_certificates |= api->transport.client_cert != CLIENT_CERT_NONE;
-	for (size_t i = 0; i < api->n_paths; i++)
-		for (size_t k = 0; k < api->paths[i].n_operations; k++)
-			operation_inherit(api, &api->paths[i].operations[k]);
+	operations_inherit(api);
 	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		api->transport.only == TRANSPORT_HTTP)
 		return field_bad(l, "mutualSsl", "https among the transports");

@@ -523,6 +523,7 @@ struct contract_api {
 	enum error_format errors;
 	const char *error_body;		   /* a template that replaces that format, or NULL */
 	const struct json *error_template; /* the same, parsed by the loader */
+	bool caches_responses;		   /* for any operation; filled by the loader */
 	bool allows_encoded_slashes;
 	bool allows_encoded_semicolons;
 	bool merges_slashes;

@@ -43,8 +43,6 @@ bool cache_configure(ngx_conf_t *cf, struct apim *m)
 {
 	static ngx_str_t name = ngx_string("apim_changes");
 
-	if (!m->contract->caches_responses)
-		return true;
 	m->features[FEATURE_CACHE] = ngx_shared_memory_add(
 		cf, &name, sizeof(struct changes) * 2 + 16 * ngx_pagesize, &ngx_http_apim_module);
 	if (!zone_of(m))
@@ -128,6 +126,12 @@ bool cache_forward_conditions(ngx_http_request_t *r)
 	return !request_is_conditional(r) || compat_upstream_request_rebuild(r);
 }
 
+/* Returns the name of a shared gateway's member, or "". */
+static const char *member_name(const struct apim *m)
+{
+	return m->member->name ? m->member->name : "";
+}
+
 /* The path below the base path, whatever the query and the last slash: a change concerns all of
  * them. */
 static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
@@ -136,7 +140,9 @@ static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
 	const ngx_str_t path = span_to_ngx(span_before(ctx->verdict.forward, '?'));
 	const bool has_last_slash = path.len > 0 && path.data[path.len - 1] == '/';
 	uint32_t hash = ngx_murmur_hash2(path.data, path.len - has_last_slash);
+	const ngx_str_t member = span_to_ngx(span_of(member_name(m)));
 
+	hash ^= ngx_murmur_hash2(member.data, member.len);
 	return &changes->n[(hash ^ (size_t)(ctx->verdict.api - m->contract->apis) * 31) % SLOTS];
 }
 
@@ -158,9 +164,9 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	struct str key;
 
 	str_init(&key, ctx->arena, MAX_KEY);
-	str_addf(&key, "%s %d %zu %zu %lu", m->fingerprint, v->is_base_path,
-		(size_t)(v->api - m->contract->apis),
-		(size_t)(v->endpoint - m->contract->endpoints), (unsigned long)*slot_of(m, ctx));
+	str_addf(&key, "%s %s %d %zu %zu %lu", member_name(m), m->fingerprint, v->is_base_path,
+		v->operation->number, (size_t)(v->endpoint - m->contract->endpoints),
+		(unsigned long)*slot_of(m, ctx));
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
 		str_addc(&key, '\r'); /* in no header and no target */
 		if (parts[i].n > 0)
@@ -187,7 +193,7 @@ struct span cache_key(struct ctx *ctx)
 {
 	const struct apim *m = apim_of(ctx->request);
 
-	return zone_of(m) && ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
+	return ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
 }
 
 /* RFC 9111, 4.4: what a client changed is asked for anew. */
@@ -196,8 +202,8 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 	const ngx_uint_t safe = NGX_HTTP_GET | NGX_HTTP_HEAD | NGX_HTTP_OPTIONS;
 
 	/* If nginx has refused the request itself, the verdict is empty. */
-	if (zone_of(m) && ctx && ctx->verdict.operation && ctx->verdict.kind == VERDICT_FORWARD &&
-		m->contract->caches_responses && !(ctx->request->method & safe) &&
+	if (ctx && ctx->verdict.operation && ctx->verdict.kind == VERDICT_FORWARD &&
+		ctx->verdict.api->caches_responses && !(ctx->request->method & safe) &&
 		ctx->verdict.operation->method != METHOD_QUERY && status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
 }

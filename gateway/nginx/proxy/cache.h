@@ -1,10 +1,10 @@
-/* The response cache (x-wso2-response-cache). It uses nginx's proxy_cache in a separate location,
+/* The response cache (`responseCache`). It uses nginx's proxy_cache in a separate location,
  * and adds the rules of RFC 9111 that nginx does not implement.
  *
  * Every request is decided first, so a cached response goes only to callers who may call the
  * backend, and counts like any other. The key contains everything that a backend could distinguish:
- * the method, the target, the endpoint (production or sandbox), and what the gateway and hooks send
- * about the caller.
+ * the member, the operation, the method, the target, the endpoint (production or sandbox), and what
+ * the gateway and hooks send about the caller.
  */
 #ifndef GATEWAY_NGINX_PROXY_CACHE_H
 #define GATEWAY_NGINX_PROXY_CACHE_H

@@ -142,16 +142,12 @@ static bool listeners_check(const struct apim *m, struct err *err)
 }
 
 /* A member's ports and sizes may differ from the pod's, because both cannot change at one moment.
- * It must not be served without a guard or a location that it relies on. */
+ * It must not be served without a guard that it relies on. */
 static bool member_listeners_check(const struct apim *m, struct err *err)
 {
-	const struct contract *c = m->contract;
-
-	if (!c->asks_for_certificates && !c->caches_responses)
-		return true;
-	return err_set(err, ERR_INVALID,
-		"the API needs %s, which a shared gateway does not have: remove spec.sharedGateway",
-		c->asks_for_certificates ? "client certificates" : "the response cache");
+	return !m->contract->asks_for_certificates ||
+	       err_set(err, ERR_INVALID,
+		       "the API needs client certificates, which a shared gateway does not have: remove spec.sharedGateway");
 }
 
 static bool revision_fill(struct apim *m, const struct offered *offered, struct err *err)

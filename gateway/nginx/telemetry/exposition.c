@@ -319,10 +319,8 @@ static void response_cache_add(struct out *o, const struct apim *m)
 {
 	const struct contract_api *apis = m->contract->apis;
 
-	if (!feature_is_on(m, FEATURE_CACHE))
-		return;
 	for (size_t i = 0; i < m->contract->n_apis; i++)
-		for (size_t k = 0; apis[i].traffic.cache_s > 0 && k < 2; k++)
+		for (size_t k = 0; apis[i].caches_responses && k < 2; k++)
 			sample_add(o, series_of(m)->apis[i]->api.responses[k], "api", apis[i].title,
 				"version", apis[i].version, "result", k ? "miss" : "hit", NULL);
 }

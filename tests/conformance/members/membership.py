@@ -104,8 +104,7 @@ def a_member_is_refused_what_the_pod_or_another_member_has(world, _):
     pod = SharedPod(world)
     pod.add("first", api("/shop/v1"), {"api": {"mcp": {"enabled": True}}})
     gateway = pod.gateway.start()
-    for document, reason, cause in ((api("/b") | {"x-wso2-response-cache": {"enabled": True}}, "StageInvalid", "response cache"),
-                                    (api("/b") | {"x-wso2-mutual-ssl": "mandatory"}, "StageInvalid", "client certificates"),
+    for document, reason, cause in ((api("/b") | {"x-wso2-mutual-ssl": "mandatory"}, "StageInvalid", "client certificates"),
                                     *((api(path), "BasePathTaken", "API first") for path in ("/", "/.well-known", "/SHOP", "/shop/v1/x", "/shop/v1"))):
         revision = pod.offer("second", document)
         refusal = pod.refusal("second", revision)

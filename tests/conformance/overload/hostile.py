@@ -20,12 +20,8 @@ GROWTH = 16 << 20  # bytes that a worker may grow by under a flood
 SLOW = {}
 
 
-def children(pid):
-    return {int(p) for p in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()}
-
-
-def master(gateway):
-    return int((gateway.folder / "run/nginx.pid").read_text())
+def workers(gateway):
+    return set(map(int, gateway.workers()))
 
 
 def resident(pid):
@@ -57,7 +53,7 @@ class Watched:
         for t in self.threads:
             t.start()
         wait("requests of others", lambda: self.done > 20)
-        self.workers = {pid: resident(pid) for pid in children(master(self.gateway))}
+        self.workers = {pid: resident(pid) for pid in workers(self.gateway)}
         return self
 
     def __exit__(self, kind, *_):
@@ -68,7 +64,7 @@ class Watched:
         for t in self.threads:
             t.join()
         assert not self.failures, self.failures[:3]
-        assert children(master(self.gateway)) == set(self.workers), "a worker ended"
+        assert workers(self.gateway) == set(self.workers), "a worker ended"
         if "san-" not in self.gateway.binary.parts[-3]:  # sanitizers keep what is freed
             grown = {pid: resident(pid) - was for pid, was in self.workers.items()}
             assert max(grown.values()) < GROWTH, f"grown by {grown} bytes"
@@ -250,11 +246,11 @@ def tunnels_do_not_keep_old_workers(world, _):
         if i % 2:
             c.socket.shutdown(socket.SHUT_WR)  # half-closed: the other half may stay for ever
         tunnels.append(c)
-    old = children(master(gateway))
+    old = workers(gateway)
     gateway.process.send_signal(signal.SIGHUP)
-    wait("new workers", lambda: children(master(gateway)) - old)
+    wait("new workers", lambda: workers(gateway) - old)
     # A silent tunnel ends after 60 s by itself: the workers have to end before.
-    wait("the end of the old ones", lambda: not children(master(gateway)) & old, 45)
+    wait("the end of the old ones", lambda: not workers(gateway) & old, 45)
     for c in tunnels:
         assert c.is_closed()
         c.close()

@@ -167,8 +167,8 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     thread = threading.Thread(target=connect)
     thread.start()
     try:
-        cached = json.loads(document("/new")) | {"x-wso2-response-cache": {"enabled": True}}  # needs a new gateway
-        save(folder / "openapi.json", json.dumps(cached))
+        mutual = json.loads(document("/new")) | {"x-wso2-mutual-ssl": "optional"}  # needs a new gateway
+        save(folder / "openapi.json", json.dumps(mutual))
         wait("the new operation", lambda: get(gateway, "/orders/new")[0] == 200)
         save(folder / "securities.yaml", SECURITIES.replace("wonderland", "looking-glass"))
         wait("the new password", lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200)

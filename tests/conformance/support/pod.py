@@ -5,7 +5,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from support.world import CLAIMS, PATIENCE, openssl, wait
+from support.world import CLAIMS, PATIENCE, openssl, proc_read, wait
 
 FILES = ("conf", "revision", "candidate", "candidate.revision", "documents.sha256", "new-issuers")
 
@@ -72,8 +72,8 @@ class Pod:
 
     def memory_mib(self):
         """Of all its processes; a shared page counts once."""
-        pids = [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.workers()]
-        return sum(int(re.search(r"^Pss: +(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.M)[1]) for pid in pids) / 1024
+        pids = [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.nginx_children()]
+        return sum(int(kib) for pid in pids for kib in re.findall(r"^Pss: +(\d+)", proc_read(pid, "smaps_rollup"), re.M)) / 1024
 
 
 def renew(folder, name):

@@ -140,7 +140,7 @@ class SharedPod:
         return wait(f"a decision about {revision}", decided).get("refused")
 
     def pids(self):
-        return [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.workers()]
+        return [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.nginx_children()]
 
     def memory_mib(self):
         """Returns the anonymous and shared memory of the launcher and nginx."""

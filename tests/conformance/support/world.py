@@ -324,6 +324,10 @@ class Gateway:
 
     def workers(self):
         """Process ids, of those that are ending too."""
+        return {pid for pid in self.nginx_children() if proc_read(pid, "cmdline").startswith("nginx: worker")}
+
+    def nginx_children(self):
+        """Returns the process ids of the workers, and of the cache's manager and loader."""
         master = (self.folder / "run/nginx.pid").read_text().strip()
         return set(proc_read(master, f"task/{master}/children").split())
 

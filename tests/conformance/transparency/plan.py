@@ -29,11 +29,9 @@ def cases_draw(features, n_transports, n_others):
 
 
 def plan_check(world, plan, as_members=False):
-    if as_members:  # a member cannot have a response cache
-        plan = {features: cases for features, cases in plan.items() if "cache" not in features}
     if (wanted := os.environ.get("FEATURES")) is not None:
         plan = {features: cases for features, cases in plan.items() if ",".join(features) == wanted}
-        assert plan or as_members, f'this test has no API with the features "{wanted}": copy FEATURES from a failure'
+        assert plan, f'this test has no API with the features "{wanted}": copy FEATURES from a failure'
     run = MemberRun(world) if as_members else Run(world)
     asyncio.run(run.check_all({Api(features): cases for features, cases in plan.items()}))
     print(f"# {run.counts['calls']} calls to {len(plan)} APIs, {run.counts['cached']} of them from the cache")

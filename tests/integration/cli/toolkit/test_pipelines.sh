@@ -44,7 +44,7 @@ test_check_finds_what_a_shared_gateway_refuses() {
 	fails_with 1 'overlaps /stores/ of the member "pets"' edited pets.yaml 's|/pets/v1|/stores|'
 	fails_with 1 'move it to SharedGateway "petshop"' edited pets.yaml '/^spec:/a\  replicas: 2'
 	fails_with 1 'did you mean replicas?' edited gateway.yaml s/replicas/replica/
-	fails_with 1 "cache needs the API's own pods" edited stores.yaml '/info:/a\    x-wso2-response-cache: {enabled: true, cacheTimeoutInSeconds: 5}'
+	fails_with 1 "certificates need the API's own pods" edited stores.yaml '/info:/a\    x-wso2-mutual-ssl: optional'
 	fails_with 1 GATEWAY_WORKERS edited gateway.yaml '/^spec:/a\  environmentVariables: [GATEWAY_WORKERS=many]'
 	fails_with 1 'API "pets" already has this name' edited gateway.yaml s/petshop/pets/
 }

@@ -17,7 +17,6 @@ static void the_refusal_names_the_field_and_the_remedy(void **state UNUSED)
 		{ "{'mode':'sidecar'}", "x-wso2-production-endpoints: {urls: [pets]}",
 			"spec.mode" },
 		{ "{}", "x-wso2-mutual-ssl: optional", "x-wso2-mutual-ssl" },
-		{ "{}", "x-wso2-response-cache: {enabled: true}", "x-wso2-response-cache" },
 		{ "{'image':'reg:5000/gw/other:1'}", "", "spec.image" },
 	};
 
