@@ -77,28 +77,6 @@ static void script_warn(const struct setting *f)
 		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
 }
 
-static void cache_read(const struct setting *f)
-{
-	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
-	struct place seconds = place_get(f->r, f->p, "cacheTimeoutInSeconds");
-	const struct json *enabled = json_get(f->p.at, "enabled");
-	int64_t n = 900;
-
-	if (!json_is_object(f->p.at) || (enabled && !json_is_bool(enabled)))
-		reader_refuse(f->r, "InvalidDocument", f->p,
-			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
-	else if (!enabled)
-		reader_warn(f->r, "UnknownValue", place_get(f->r, f->p, "enabled"),
-			"is missing, so nothing is cached; write true or false");
-	fields_check(f->r, f->p, known, ARRAY_LEN(known));
-	if (!json_is_true(enabled))
-		return;
-	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
-		reader_refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
-			CONTRACT_MAX_CACHE_SECONDS);
-	f->m->contract.traffic.cache_s = (uint32_t)n;
-}
-
 static void cors_read(const struct setting *f)
 {
 	struct contract_cors *cors = cors_of(f->r, f->p);
@@ -256,7 +234,8 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-cors", ROOT | POLICY | SETTING_MERGES_TO_FIELD, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT,
 	  .as_field = cors_as_field,
 	  .not_in_rule = "a preflight is answered before its operation is known" },
-	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, .since = 1, .read = cache_read, OF_DOCUMENT },
+	{ "x-wso2-response-cache", ROOT | OPERATION | POLICY | SETTING_MERGES_TO_FIELD, DIFF_WARNS, .since = 9, .field = "responseCache", .read = traffic_read_cache,
+	  .in_rules_since = 9, .as_field = traffic_cache_as_field, .describe = describe_cache, .find_obstacle = obstacle_of_cache },
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, .since = 1, OF_DOCUMENT },
 	{ "x-mediation-script", OPERATION, DIFF_IGNORES, .since = 1, .read = script_warn, UNSUPPORTED },
 	{ "x-wso2-transports", ROOT, DIFF_COMPARES, .since = 1, OF_DOCUMENT },

@@ -444,6 +444,20 @@ void describe_headers(const struct line_writer *w, const struct setting_row *row
 			"taken from a claim on another operation of the backend");
 }
 
+/* Shows the extension under its own name if it applies, as released versions do. */
+void describe_cache(const struct line_writer *w, const struct setting_row *row)
+{
+	const struct vec origins = setting_merge(w->subject->m, NULL, row).origins;
+	const struct setting_origin *first = origins.n > 0 ? origins.at[0] : NULL;
+
+	if (first && !first->policy && !first->place.is_field &&
+		!setting_source(w->subject->m, w->subject->op, row).at)
+		line_add(w, row->name, value_text(w->a, first->place.at),
+			place_text(w, first->place));
+	else
+		describe_value(w, row);
+}
+
 void describe_limits(const struct line_writer *w, const struct setting_row *row)
 {
 	describe_value(w, row);
@@ -500,8 +514,7 @@ static void stub_defaults_add(const struct line_writer *w)
 /* Adds the settings that do not come from a field of the API. */
 static void others_add(const struct line_writer *w)
 {
-	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports",
-		"x-wso2-response-cache" };
+	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports" };
 	const struct explained *subject = w->subject;
 	const struct contract_validation modes =
 		validation_of(&subject->m->contract, &subject->op->contract);

@@ -33,6 +33,7 @@ void describe_both_levels(const struct line_writer *w, const struct setting_row 
 void describe_timeout(const struct line_writer *w, const struct setting_row *row);
 void describe_retries(const struct line_writer *w, const struct setting_row *row);
 void describe_retry_on(const struct line_writer *w, const struct setting_row *row);
+void describe_cache(const struct line_writer *w, const struct setting_row *row);
 void describe_headers(const struct line_writer *w, const struct setting_row *row);
 void describe_breaker(const struct line_writer *w, const struct setting_row *row);
 void describe_sign_in(const struct line_writer *w, const struct setting_row *row);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "compiler/openapi/spelling.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/error_body.h"
 #include "gateway/core/http/source_ranges.h"
@@ -13,6 +14,7 @@
 
 enum {
 	MAX_TIMEOUT_S = 24 * 3600,
+	DEFAULT_CACHE_S = 900,
 	MAX_SIZE_DIGITS = 16,
 };
 #define MAX_BODY_BYTES (INT64_C(1) << 50)
@@ -124,6 +126,46 @@ void traffic_read_timeout(const struct setting *s)
 void traffic_read_retries(const struct setting *s)
 {
 	operation_of(s)->attempts = 1 + value_integer(s->r, s->p, 0, CONTRACT_MAX_RETRIES);
+}
+
+/* Returns the seconds of x-wso2-response-cache, or 0 if it turns the cache off. */
+static uint32_t cache_extension_read(struct reader *r, struct place p)
+{
+	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
+	const struct place seconds = place_get(r, p, "cacheTimeoutInSeconds");
+	const struct json *enabled = json_get(p.at, "enabled");
+	int64_t n = DEFAULT_CACHE_S;
+
+	if (!json_is_object(p.at) || (enabled && !json_is_bool(enabled)))
+		reader_refuse(r, "InvalidDocument", p,
+			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
+	else if (!enabled)
+		reader_warn(r, "UnknownValue", place_get(r, p, "enabled"),
+			"is missing, so nothing is cached; write true or false");
+	fields_check(r, p, known, ARRAY_LEN(known));
+	if (!json_is_true(enabled))
+		return 0;
+	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
+		reader_refuse(r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
+			CONTRACT_MAX_CACHE_SECONDS);
+	return (uint32_t)n;
+}
+
+void traffic_read_cache(const struct setting *s)
+{
+	static const char *const known[] = { "maxSeconds", NULL };
+	struct contract_traffic *to = setting_traffic(s);
+
+	if (!s->p.is_field)
+		to->cache_s = cache_extension_read(s->r, s->p);
+	else if (value_is_object(s->r, s->p, known))
+		to->cache_s = value_integer(
+			s->r, place_get(s->r, s->p, "maxSeconds"), 0, CONTRACT_MAX_CACHE_SECONDS);
+}
+
+struct json *traffic_cache_as_field(struct reader *r, struct place p)
+{
+	return json_format(r->a, "{'maxSeconds':%d}", (int)cache_extension_read(r, p));
 }
 
 void traffic_yield_timeout(struct contract_operation *op, const struct contract_endpoint *backend)

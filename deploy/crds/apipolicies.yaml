@@ -206,6 +206,12 @@ spec:
                         allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
                         exposeHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Further response headers that a page may read, such as X-Total-Count. Use * for all, unless you allow credentials. By default, there are none."}
                         maxAgeSeconds: {type: integer, minimum: 0, maximum: 86400, description: "How long a browser may cache the result of a preflight. By default, browsers cache it for 5 seconds."}
+                    responseCache:
+                      type: object
+                      description: Caches responses to GET and HEAD for as long as the backend allows. Replaces x-wso2-response-cache.
+                      required: [maxSeconds]
+                      properties:
+                        maxSeconds: {type: integer, minimum: 0, maximum: 86400, description: The longest time for which a response is cached. 0 turns the cache off.}
                 overrides:
                   type: object
                   description: >-

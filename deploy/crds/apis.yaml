@@ -281,6 +281,12 @@ spec:
                     exposeHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Further response headers that a page may read, such as X-Total-Count. Use * for all, unless you allow credentials. By default, there are none."}
                     maxAgeSeconds: {type: integer, minimum: 0, maximum: 86400, description: "How long a browser may cache the result of a preflight. By default, browsers cache it for 5 seconds."}
                 compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
+                responseCache:
+                  type: object
+                  description: Caches responses to GET and HEAD for as long as the backend allows. Replaces x-wso2-response-cache.
+                  required: [maxSeconds]
+                  properties:
+                    maxSeconds: {type: integer, minimum: 0, maximum: 86400, description: The longest time for which a response is cached. 0 turns the cache off.}
                 errors:
                   type: string
                   enum: [wso2, problem]
@@ -428,6 +434,12 @@ spec:
                           requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
+                      responseCache:
+                        type: object
+                        description: Caches responses to GET and HEAD for as long as the backend allows. Replaces x-wso2-response-cache.
+                        required: [maxSeconds]
+                        properties:
+                          maxSeconds: {type: integer, minimum: 0, maximum: 86400, description: The longest time for which a response is cached. 0 turns the cache off.}
                 operations:
                   type: array
                   description: >-
@@ -547,6 +559,12 @@ spec:
                           requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
+                      responseCache:
+                        type: object
+                        description: Caches responses to GET and HEAD for as long as the backend allows. Replaces x-wso2-response-cache.
+                        required: [maxSeconds]
+                        properties:
+                          maxSeconds: {type: integer, minimum: 0, maximum: 86400, description: The longest time for which a response is cached. 0 turns the cache off.}
                 interceptorConfName:
                   type: string
                   description: A legacy field that names a ConfigMap with Ballerina interceptors. Not supported.

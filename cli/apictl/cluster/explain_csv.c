@@ -29,7 +29,8 @@ static struct json *traffic_describe(struct arena *a, const struct json *op)
 {
 	static const char *const names[] = { "backend", "retries", "retryOn", "sourceRanges",
 		"respond", "circuitBreaker", "mergeSlashes", "cors", "headers", "compression",
-		"forwardToken", "preserveHost", "rewriteCookiePaths" };
+		"forwardToken", "preserveHost", "rewriteCookiePaths", "responseCache",
+		"x-wso2-response-cache" };
 	struct json *texts = json_array(a);
 
 	json_foreach (line, json_get(op, "settings")) {

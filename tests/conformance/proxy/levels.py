@@ -178,3 +178,48 @@ def a_caller_cannot_supply_a_header_that_another_operation_takes_from_a_claim(wo
         edit(headers=claims, operations=[{"match": "GET /open", "backends": canary, "headers": {"request": {"remove": ["X-Tenant"]}}}])
         assert "x-tenant" not in received(gateway, "/open", caller) and second.requests == 1
     return gateway
+
+
+def is_cached(gateway, path, protocol="--http1.1"):
+    """Returns whether the second of two calls is served from the cache."""
+    assert head_of(gateway, protocol, path)[0] == 200
+    gateway.wait_until_idle()
+    return "Age" in head_of(gateway, protocol, path)[1]
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def the_response_cache_is_set_for_the_api_a_rule_or_by_a_policy(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    paths = SAY + "?h=Cache-Control:max-age=600", "/shop/files/special/kept"
+    on, off = ({"responseCache": {"maxSeconds": seconds}} for seconds in (600, 0))
+    say = {"match": "GET /files/special/say"}
+    for i, (fields, expected) in enumerate([({}, [False, False]), (on, [True, True]), (on | {"operations": [say | off]}, [False, True]),
+                                            (policy(defaults=on), [True, True]), (off | policy(defaults=on), [False, False]),
+                                            (on | {"operations": [say | on]} | policy(overrides=off), [False, False]),
+                                            ({"operations": [say | on]}, [True, False])]):
+        edit(**fields)
+        assert [is_cached(gateway, path, PROTOCOLS[i % 2]) for path in paths] == expected, fields
+    assert call(gateway, paths[0], method="POST").status == 200  # this operation has no cache, but changes the resource
+    assert not call(gateway, paths[0]).getheader("Age")
+    assert gateway.metric(r'gateway_response_cache_total\{[^}]*result="hit"\}') > 0
+    return gateway
+
+
+@pytest.mark.story
+def operations_and_members_share_no_cached_response(world, _):
+    def tenant(path):
+        assert is_cached(gateway, path)
+        return json.loads(call(gateway, path).body)["tenant"]
+
+    def rule(match, value):
+        return {"match": match, "backendPath": "/files/special/kept", "headers": {"request": {"set": {"X-Tenant": value}}}}
+
+    document = DOCUMENT | {"paths": {"/open": {"get": OPEN}, "/far": {"get": OPEN}}}
+    pod = SharedPod(world, GATEWAY_WORKERS="1")
+    for name in "a", "b":
+        pod.add(name, document, {"version": 9, "api": {"basePath": f"/{name}", "backends": backends(world.backend), "rateLimits": [],
+                                                       "responseCache": {"maxSeconds": 600},
+                                                       "operations": [rule("GET /open", f"{name}1"), rule("GET /far", f"{name}2")]}})
+    gateway = pod.gateway.start()
+    assert [tenant(path) for path in ("/a/open", "/a/far", "/b/open", "/b/far")] == ["a1", "a2", "b1", "b2"]
+    return gateway

@@ -96,7 +96,7 @@ NOT_CROSSED = {
     "only for tool calls, which are translated": ["x-apim-tool", "mcp.path", "mcp.outputSchemas", "mcp.maxResultBytes", "mcp.tokenBudget"],
     "another way to write a crossed setting": ["x-wso2-endpoints", "x-wso2-sandbox-endpoints", "backends[].targetEndpoint", "x-auth-type",
                                                "x-scope", "x-wso2-application-security", "x-wso2-throttling-tier", "x-throttling-tier",
-                                               "cors.allowOrigins", "cors.allowCredentials"],
+                                               "cors.allowOrigins", "cors.allowCredentials", "responseCache.maxSeconds"],
 }
 
 

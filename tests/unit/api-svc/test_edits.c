@@ -40,6 +40,7 @@ static const char *const edits[][3] = {
 	{ "sourceRanges", "{'allow':['10.0.0.0/8']}" },
 	{ "headers", "{'request':{'set':{'X-Team':'shop'}}}" },
 	{ "cors", "{'allowOrigins':['*']}" },
+	{ "responseCache", "{'maxSeconds':60}" },
 	{ "errors", "'problem'" },
 	{ "errorBody", "'{}'" },
 	{ "timeoutSeconds", "5" },

@@ -78,6 +78,8 @@ static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void
 		{ "rewriteCookiePaths", "true", "true", "[0].rewriteCookiePaths: changed" },
 		{ "forwardToken", "true", "true", "[0].forwardToken: changed" },
 		{ "compression", "true", "true", "" },
+		{ "responseCache", "{maxSeconds: 5}", "maxSeconds: 5",
+			"[0].responseCache: changed" },
 		{ "retryOn", "[503]", "503", "[0].retryOn: changed" },
 		{ "headers", "{request: {set: {A: b}}}", "request.set.A: b",
 			"[0].headers: changed" },
@@ -115,6 +117,9 @@ static void equal_settings_are_stored_once(void **state)
 static void mistakes_are_reported_at_the_rule(void **state)
 {
 	static const char *const cases[][2] = {
+		{ RULE("responseCache: {}"), "[0].responseCache.maxSeconds: is missing" },
+		{ RULE("responseCache: {enabled: true}"),
+			"[0].responseCache.enabled: unknown field" },
 		{ RULE("preserveHost: 1"), "spec.operations[0].preserveHost: " },
 		{ RULE("retryOn: [503]"),
 			"[0].retryOn: has no effect, because none of the rule's" },
@@ -218,6 +223,40 @@ static void joined_operations_need_the_same_headers(void **state)
 		"differs in its rules");
 }
 
+static void the_extension_for_the_cache_is_a_source_of_the_field(void **state)
+{
+	/* The paths end early, so that the extension is at the document's root. */
+	static const char paths[] = "/x: {get: {}}}, x-wso2-response-cache: {enabled: true";
+	static const struct {
+		const char *fields;
+		uint32_t seconds;
+		bool is_from_extension;
+	} cases[] = {
+		{ "", 900, true },
+		{ POLICY("defaults", "responseCache: {maxSeconds: 5}"), 900, true },
+		{ POLICY("overrides", "responseCache: {maxSeconds: 5}"), 5, false },
+		{ "responseCache: {maxSeconds: 0}", 0, false },
+		{ RULE("responseCache: {maxSeconds: 7}"), 7, false },
+	};
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct toolkit_inputs in = api_of(a, paths, cases[i].fields);
+		const struct contract *c = compiled(a, paths, cases[i].fields);
+		const bool is_from_extension = cases[i].is_from_extension;
+		struct toolkit_scan scan;
+
+		toolkit_scan(a, &in, &scan);
+		assert_int_equal(c->apis->paths->operations->traffic->cache_s, cases[i].seconds);
+		assert_int_equal(scan.need.version < 9, is_from_extension);
+		assert_int_equal(
+			*explained(a, paths, cases[i].fields, "x-wso2-response-cache") != '\0',
+			is_from_extension);
+		assert_int_equal(*explained(a, paths, cases[i].fields, "responseCache") == '\0',
+			is_from_extension);
+	}
+}
+
 #define FAILURES "retryOn: [502], circuitBreaker: {seconds: 7}"
 
 static void a_default_for_failures_yields_to_the_backends_own_value(void **state)
@@ -268,6 +307,7 @@ int main(void)
 		WITH_ARENA(explain_shows_a_header_that_is_withheld),
 		WITH_ARENA(a_wildcard_needs_the_request_headers_of_its_sibling),
 		WITH_ARENA(joined_operations_need_the_same_headers),
+		WITH_ARENA(the_extension_for_the_cache_is_a_source_of_the_field),
 		WITH_ARENA(a_default_for_failures_yields_to_the_backends_own_value),
 		WITH_ARENA(a_policy_for_failures_needs_stage_9_and_no_retries),
 	};

@@ -263,9 +263,10 @@ static const char *extension_places(const struct setting_row *row)
 	return levels_allow_extension(row, EXTENSION_AT_OPERATION) ? "root, operation" : "root";
 }
 
-static const char *later_version(struct arena *a, int version, const char *level)
+static const char *later_version(
+	struct arena *a, const struct setting_row *row, int version, const char *level)
 {
-	return version > 0 ? arena_printf(a, ", %d in a %s", version, level) : "";
+	return version > row->since ? arena_printf(a, ", %d in a %s", version, level) : "";
 }
 
 static void the_manual_has_each_setting(void **state)
@@ -296,8 +297,8 @@ static void the_manual_has_each_setting(void **state)
 				extension_places(row), json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
 				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
-				row->since, later_version(*state, row->in_rules_since, "rule"),
-				later_version(*state, row->in_policies_since, "policy"));
+				row->since, later_version(*state, row, row->in_rules_since, "rule"),
+				later_version(*state, row, row->in_policies_since, "policy"));
 	}
 	golden_file(*state, path, s.ptr);
 }
