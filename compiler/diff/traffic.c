@@ -58,6 +58,22 @@ void diff_body_size(
 			"request bodies of more than %lld bytes get 413 now", (long long)now);
 }
 
+/* Reports only what a rule changes, because a released API may turn compression on or off without a
+ * warning. */
+void diff_compression(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	static const char name[] = "x-apim-compression";
+	const struct place was = setting_place(d->old_model, old, name);
+	const struct place now = setting_place(d->fresh_model, fresh, name);
+	const bool compresses = fresh->contract.traffic->compresses;
+
+	if ((was.at || now.at) && old->contract.traffic->compresses != compresses)
+		reader_warn(d->fresh, "BehaviorChanged", now.at ? now : was,
+			"responses are %s; check that callers can cope with it",
+			compresses ? "compressed now" : "no longer compressed");
+}
+
 /* Warns if `backends` moves single operations, or takes the place of an endpoint that handled
  * failures. Other weights, and other URLs for the whole API, are ordinary steps of a release. */
 static void routing_compare(

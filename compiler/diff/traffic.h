@@ -6,6 +6,8 @@
 
 void diff_source_ranges(struct diff *d);
 void diff_error_format(struct diff *d);
+void diff_compression(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 void diff_backends(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 void diff_body_size(

@@ -223,3 +223,19 @@ def operations_and_members_share_no_cached_response(world, _):
     gateway = pod.gateway.start()
     assert [tenant(path) for path in ("/a/open", "/a/far", "/b/open", "/b/far")] == ["a1", "a2", "b1", "b2"]
     return gateway
+
+
+@pytest.mark.story
+def routes_have_the_settings_of_a_rule(world, _):
+    with running(Backend()) as web:
+        gateway, edit = serve(world, False)
+        caller = signed(world) | {"Host": "shop.test", "X-User": "forged"}
+        own = {"backends": backends(web), "methods": ["GET"]}
+        edit(headers={"request": {"set": {"X-Team": "shop"}}},
+             routes=[own | {"path": "/web/*", "open": True, "preserveHost": True},
+                     own | {"path": "/account/*", "headers": {"request": {"fromClaims": {"X-User": "sub"}}}}],
+             operations=[{"match": "*", "preserveHost": False, "headers": {"request": {"set": {"X-All": "1"}}}}])
+        names = "host", "x-user", "x-team", "x-all"
+        assert [*map(received(gateway, "/web/a", caller).get, names)] == ["shop.test", None, "shop", "1"]
+        assert [*map(received(gateway, "/account/a", caller).get, names)] == [f"127.0.0.1:{web.port}", CLAIMS["sub"], "shop", "1"]
+    return gateway

@@ -77,7 +77,7 @@ static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void
 		{ "preserveHost", "true", "true", "[0].preserveHost: changed" },
 		{ "rewriteCookiePaths", "true", "true", "[0].rewriteCookiePaths: changed" },
 		{ "forwardToken", "true", "true", "[0].forwardToken: changed" },
-		{ "compression", "true", "true", "" },
+		{ "compression", "true", "true", "[0].compression: responses are compressed now" },
 		{ "responseCache", "{maxSeconds: 5}", "maxSeconds: 5",
 			"[0].responseCache: changed" },
 		{ "retryOn", "[503]", "503", "[0].retryOn: changed" },
