@@ -160,7 +160,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-headers", ROOT | OPERATION | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read, .merge = MERGE_BY_NAME,
 	  .remainder = headers_remainder, .as_field = headers_as_field, .merge_policies = precedence_merge_headers,
 	  .find_lost_guard = guards_find_lost_header,
-	  .in_rules_since = 9, .describe = describe_headers, .find_obstacle = obstacle_of_headers },
+	  .in_rules_since = 9, .share = headers_share, .describe = describe_headers, .find_obstacle = obstacle_of_headers },
 	{ "x-apim-compression", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "compression", TRAFFIC_FLAG(compresses),
 	  .in_rules_since = 9, .compare_operations = diff_compression },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors,

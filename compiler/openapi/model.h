@@ -225,7 +225,8 @@ struct model {
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */
 	struct vec endpoints; /* struct model_endpoint * */
 
-	/* What readers have made of large values that many operations share, by their JSON. */
+	/* What readers have made of large values that many operations share, by their JSON. It also
+	 * has the operations of setting_find_peer. */
 	struct map shared_values;
 };
 

@@ -137,6 +137,8 @@ static void default_drop_for_backend(
 static void operation_apply_policies(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {
+	if (setting_find_peer(m, op, row))
+		return; /* it has that operation's value, which includes the policies */
 	if (setting_source(m, op, row).at)
 		setting_apply_policies(m, op, row,
 			arena_printf(m->reader.a, "%s, %s", policy_route_text(m, op), row->field));

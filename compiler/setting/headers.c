@@ -232,6 +232,14 @@ void headers_read(const struct setting *s)
 			"a rule for the header X-Forwarded-Prefix");
 }
 
+void headers_share(struct arena *a, const struct model_operation *from, struct model_operation *to)
+{
+	struct contract_traffic *own = operation_own_traffic(a, to);
+
+	own->request_headers = from->contract.traffic->request_headers;
+	own->response_headers = from->contract.traffic->response_headers;
+}
+
 static void jwt_header_refuse(struct model *m, struct place headers, const char *jwt_header)
 {
 	reader_refuse(&m->reader, "InvalidSetting", place_get(&m->reader, headers, "request"),

@@ -6,6 +6,9 @@
 
 void headers_read(const struct setting *s);
 
+/* See setting_row.share. */
+void headers_share(struct arena *a, const struct model_operation *from, struct model_operation *to);
+
 /* Refuses a rule that sets the header of backend JWTs, whose name is a setting of the gateway. */
 void headers_check_jwt(struct model *m, const char *jwt_header);
 

@@ -115,6 +115,10 @@ struct setting_row {
 	/* Returns the policy whose override names a service in addition to the API's, or NULL. */
 	const struct model_policy *(*find_adding_policy)(
 		struct model *m, const struct model_policy *trial);
+	/* Gives an operation the value of an earlier one with the same rules, after the policies.
+	 * A large value is then merged once, even if its rule matches thousands of operations. */
+	void (*share)(
+		struct arena *a, const struct model_operation *from, struct model_operation *to);
 	/* Removes a policy's default from an operation whose backend has its own value. */
 	void (*yield_to_backend)(
 		struct contract_operation *op, const struct contract_endpoint *backend);

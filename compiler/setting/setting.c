@@ -10,6 +10,7 @@
 
 #include "compiler/levels.h"
 #include "compiler/setting/merge.h"
+#include "compiler/setting/rule.h"
 #include "compiler/setting/value.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
@@ -95,6 +96,8 @@ static const struct json *entries_remainder(struct arena *a, const struct settin
 	const struct json *rest =
 		row->remainder(a, &(struct setting_pair){ weak, .strong = strong });
 
+	if (json_equal(rest, weak))
+		return weak;
 	return setting_has_entries(rest) ? rest : NULL;
 }
 
@@ -248,10 +251,37 @@ bool setting_has_field(const struct model *m, const char *field, enum extension_
 	return false;
 }
 
+const struct model_operation *setting_find_peer(
+	struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	if (!op || !row->share)
+		return NULL;
+	uintptr_t key[1 + 1 + RULES_MAX] = { (uintptr_t)row }; /* the row, a route and the rules */
+	size_t n = 1;
+
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (json_get(rule->place.at, row->field))
+			key[n++] = (uintptr_t)rule;
+	if (n == 1)
+		return NULL;
+	const struct span bytes = { (const char *)key, n * sizeof(*key) };
+	const struct model_operation *first = map_get(&m->shared_values, bytes);
+
+	if (!first)
+		map_set(m->reader.a, &m->shared_values, bytes, op);
+	return first == op ? NULL : first;
+}
+
 /* Reads a setting's fields and rules into the model. Its extension is read here only if it is
  * merged with them member by member. */
 static void origins_read(struct model *m, struct model_operation *op, const struct setting_row *row)
 {
+	const struct model_operation *peer = setting_find_peer(m, op, row);
+
+	if (peer) {
+		row->share(m->reader.a, peer, op);
+		return;
+	}
 	const struct vec origins = setting_origins(m, op, row);
 	const bool is_merged = row->merge == MERGE_MEMBERS && row->read &&
 			       (origins.n > 1 || json_get(m->fields.at, row->field));

@@ -71,6 +71,11 @@ struct place setting_nearest_place(
 
 bool setting_has_field(const struct model *m, const char *field, enum extension_level level);
 
+/* Returns an earlier operation that has the setting from the same rules, if the row can `share` it.
+ * Otherwise it returns NULL, and remembers this operation. */
+const struct model_operation *setting_find_peer(
+	struct model *m, struct model_operation *op, const struct setting_row *row);
+
 /* Calls the readers of the API's fields (op is NULL), or of the operation's rules. Also reads the
  * members of an extension that these do not replace. */
 void settings_read_fields(struct model *m, struct model_operation *op);

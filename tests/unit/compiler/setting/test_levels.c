@@ -2,6 +2,7 @@
 #include "compiler/diff/diff.h"
 #include "compiler/explain/explain.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -162,6 +163,29 @@ static void the_limits_of_headers_apply_to_their_sum(void **state)
 		"spec.operations[0].headers.response: has more than 64 headers");
 }
 
+static void the_headers_of_a_rule_are_merged_once_for_all_its_operations(void **state)
+{
+	AUTO(arena_auto) struct arena *plain = arena_new();
+	AUTO(arena_auto) struct arena *a = arena_new();
+	static const char format[] = "operations: [{match: '*', %s}], " POLICY(
+		"overrides", SETS("request", "A: policy"));
+	const size_t n = 200;
+	struct str paths;
+
+	str_init(&paths, *state, JSON_MAX_TEXT);
+	for (size_t i = 0; i < n; i++)
+		str_addf(&paths, "/p%zu: {get: {}}, ", i);
+	(void)compiled(plain, paths.ptr, arena_printf(plain, format, "compression: true"));
+	const struct contract *c = compiled(
+		a, paths.ptr, arena_printf(a, format, SETS("request", "A: rule, B: rule")));
+	const struct header_rules *last =
+		c->apis->paths[n - 1].operations->traffic->request_headers;
+
+	assert_int_equal(last->n_set, 2);
+	assert_string_equal(last->set[0].value, "policy");
+	assert_true(arena_used(a) < arena_used(plain) + n * 1024);
+}
+
 static void explain_names_the_source_of_each_header(void **state)
 {
 	assert_string_equal(
@@ -303,6 +327,7 @@ int main(void)
 		WITH_ARENA(equal_settings_are_stored_once),
 		WITH_ARENA(mistakes_are_reported_at_the_rule),
 		WITH_ARENA(the_limits_of_headers_apply_to_their_sum),
+		WITH_ARENA(the_headers_of_a_rule_are_merged_once_for_all_its_operations),
 		WITH_ARENA(explain_names_the_source_of_each_header),
 		WITH_ARENA(explain_shows_a_header_that_is_withheld),
 		WITH_ARENA(a_wildcard_needs_the_request_headers_of_its_sibling),
