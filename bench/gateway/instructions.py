@@ -9,12 +9,14 @@ A candidate is a build folder, such as build/release, optionally followed by a c
 Its operation is GET /r0/items/{id}. The other members change the request; with a body, it is a POST.
 "@ISSUER@" and "@KEYS@" stand for the issuer of the tokens and its list of keys.
 "credentials" has the files of Securities by their names, such as {"default-security-jwt": {"type": "jwt", "deny": [...]}}.
+With "sharedKey", the tokens are signed with that text and HS256 instead of RS256. jobs/ has examples.
 With --members N, each candidate is also measured as one of N equal members of a shared gateway.
 """
 import argparse
 import contextlib
 import gzip
 import hashlib
+import hmac
 import http.client
 import importlib
 import json
@@ -112,10 +114,18 @@ def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[s
             raise SystemExit(f"the gateway answered {response.status}, expected 200: {body!r}")
 
 
+def sign_again(token: str, key: str) -> str:
+    """Returns a token with the same claims, signed with HS256."""
+    text: bytes = peers.base64url(json.dumps({"alg": "HS256", "typ": "JWT"}).encode()) + b"." + token.split(".")[1].encode()
+    return f"{text.decode()}.{peers.base64url(hmac.digest(key.encode(), text, 'sha256')).decode()}"
+
+
 def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0) -> float:
     folder, _, patch = candidate.partition(",")
     programs = pathlib.Path(folder).resolve()
     job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
+    if "sharedKey" in job:
+        tokens = [sign_again(token, job["sharedKey"]) for token in tokens]
     server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members)
     pid = (work / f"run-{name}/nginx.pid").read_text().strip()
 
