@@ -103,8 +103,10 @@ const char *deny_lists_entry(const struct inputs *in, const char *security)
 	struct security_policy policy;
 	const char *text;
 
-	if (!securities_policy_get(in, security, &policy) ||
-		!securities_get_public(in, security, &s))
+	if (!securities_policy_get(in, security, &policy))
+		return NULL;
+	/* Pods that started before a Security got a shared key mount only this entry. */
+	if (!securities_get_public(in, security, &s) && policy.type != SECURITY_JWT)
 		return NULL;
 	text = json_canonical(
 		a, json_prune(json_format(a, "{'type':%s,'deny':%j}", s.type, policy.deny)));
@@ -135,7 +137,8 @@ static void candidate_entries_add(
 	if (!text || !stage_read(a, text, strlen(text), &stage, &ignored))
 		return;
 	for (size_t i = 0; i < stage.n_securities; i++)
-		entry_update(in, stage.securities[i].name, data);
+		if (!security_has_secrets(&stage.securities[i]))
+			entry_update(in, stage.securities[i].name, data);
 }
 
 /* Writes the Secret with the deny list of each Security, and the portal's blocks. keeps_unused

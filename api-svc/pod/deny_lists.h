@@ -26,7 +26,8 @@ void deny_lists_need(const struct inputs *in, struct needs *n);
  * them. */
 void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Returns a Security's entry in base64, or NULL if the Security is gone or has credentials. */
+/* Returns a Security's entry in base64, or NULL if the Security is gone or has credentials
+ * other than a shared key. The entry never contains that key. */
 const char *deny_lists_entry(const struct inputs *in, const char *security);
 
 /* Returns the names (const char *) of the Securities in the live Secret. */

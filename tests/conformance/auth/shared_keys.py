@@ -38,9 +38,11 @@ class Shop:
     def __init__(self, world, securities, others=(), **spec):
         self.folder, self.others = Path(tempfile.mkdtemp(dir=world.folder)), others
         self.spec = fields(world, definition={"configmapName": "openapi"}, security=["login"], operations=[]) | spec
+        self.spec = {name: value for name, value in self.spec.items() if value is not None}
         self.securities = securities
         self.keys = {"NEW": NEW, "OLD": OLD, "STAFF": STAFF, "BINARY": base64.b64encode(BINARY).decode() + "\n"}
-        (self.folder / "openapi.json").write_text(json.dumps(DOCUMENT))
+        if "definition" in self.spec:
+            (self.folder / "openapi.json").write_text(json.dumps(DOCUMENT))
         self.write()
         gateway = self.gateway = without_cluster(world)
         with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
@@ -141,6 +143,15 @@ def tokens_with_a_shared_key_meet_scopes_claims_limits_and_deny_lists(world, _):
     assert {("authorization", token["Authorization"]), ("x-company", "acme")} <= set(seen(call(shop.gateway, "/company", token)))
     line = shop.gateway.logged("/company")[0]
     assert (line["issuer"], line["user"]) == ("login", "ann"), line
+    shop.stop()
+
+
+@pytest.mark.story
+def routes_without_a_document_accept_a_shared_key(world, _):
+    shop = Shop(world, {"login": entry("NEW"), "staff": entry("STAFF")}, definition=None, operations=None,
+                routes=[{"path": "/*", "open": True}, {"path": "/api/*"}, {"path": "/api/staff/*", "security": ["staff"]}])
+    assert [[shop.status(path, headers) for path in ("/page", "/api/orders", "/api/staff/1")] for headers in ({}, signed(NEW), signed(STAFF))] == [
+        [200, 401, 401], [200, 200, 401], [200, 401, 200]]
     shop.stop()
 
 

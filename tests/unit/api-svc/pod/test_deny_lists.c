@@ -117,6 +117,20 @@ static void a_deny_reaches_the_pods_during_an_invalid_edit(void **state)
 	}
 }
 
+static void a_deny_reaches_the_pods_that_cannot_get_a_new_shared_key(void **state)
+{
+	struct served *s =
+		running(*state, JWT, "{'image':'reg:5000/gw/old:1','imageStageVersion':8}");
+
+	security_set(s, "staff",
+		"{'type':'jwt','entries':[{'issuer':'i','jwksURL':'https://keys'},{'sharedKey':'env/KEY','key':'c2VjcmV0'}],"
+		"'deny':[{'claim':'sub','values':['mallory']}]}");
+	served_reconcile(s);
+	served_says(s, "Ready", "ImageTooOld");
+	assert_true(secret_has(s, "store-deny-lists", "staff.json", "mallory"));
+	assert_false(secret_has(s, "store-deny-lists", "staff.json", "c2VjcmV0"));
+}
+
 static void a_consumer_is_removed_during_an_invalid_edit(void **state)
 {
 	for (size_t i = 0; i < ARRAY_LEN(mistakes); i++) {
@@ -226,6 +240,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(the_first_deny_replaces_no_pod),
 		WITH_ARENA(a_deny_reaches_the_pods_during_an_invalid_edit),
+		WITH_ARENA(a_deny_reaches_the_pods_that_cannot_get_a_new_shared_key),
 		WITH_ARENA(a_consumer_is_removed_during_an_invalid_edit),
 		WITH_ARENA(a_list_stays_until_no_pod_uses_its_security),
 		WITH_ARENA(a_released_image_ignores_no_rule_in_silence),
