@@ -70,6 +70,9 @@ def spec_make(chance, ports):
     named = chance.choice(routes)
     if chance.random() < 0.3 and [route["path"] for route in routes].count(named["path"]) == 1:
         rules.append({"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"} | chance.choice(GUARDS[3:]))
+    prefix = chance.choice(routes)["path"]
+    if chance.random() < 0.3 and prefix.endswith("/*"):
+        rules.append({"match": prefix} | chance.choice([GUARDS[0], GUARDS[3], GUARDS[3]]))
     return {"security": ["staff"], "backends": [first], "routes": routes, "operations": rules}
 
 

@@ -31,6 +31,10 @@ def extent(template):
     return frozenset(path for path in PATHS if matches(template, path))
 
 
+def is_below(template, match):
+    return match.startswith("/") and extent(template) <= extent(split(match))
+
+
 def rank(template):
     """Sorts the more specific of two matching templates first."""
     return [{"{p}": 1, "*": 2}.get(segment, 0) for segment in template]
@@ -59,7 +63,9 @@ class Route:
         return {field: value for rule in self.rules if rule["match"] == match for field, value in rule.items()}
 
     def named(self, method):
-        return self.ruled(f"{method} {self.fields['path']}")
+        """Returns the fields of the rules for this method of the route, and for a prefix above it."""
+        prefixes = [rule["match"] for rule in self.rules if is_below(self.path, rule["match"])]
+        return self.ruled(f"{method} {self.fields['path']}") | self.ruled(prefixes[0] if prefixes else None)
 
     def guards(self, method):
         for_all = self.ruled("*")
@@ -131,7 +137,10 @@ class Model:
             is_narrower = extent(own.path) & extent(other.path) and self.routes.index(own) < self.routes.index(other)
             is_sibling = own.path[-1:] == ("*",) and other.path == (*own.path[:-1], "{p}")
             return is_narrower or is_sibling or extent(own.backend_path) <= extent(other.backend_path)
-        return any(own.loses(method, guards) and is_related(own, other) for own, other, method, guards in self.pairs())
+        # A rule for a prefix is refused if a wider route takes calls below it.
+        return any(own.loses(method, guards) and is_related(own, other) for own, other, method, guards in self.pairs()) or any(
+            rule["match"].startswith("/") and extent(route.path) & extent(split(rule["match"])) and not is_below(route.path, rule["match"])
+            for route in self.routes for rule in route.rules)
 
     # ---- calls ----
 
