@@ -85,7 +85,7 @@ static bool has_endpoint_errors(const struct model *m)
 static void route_check_endpoint(struct model *m, const struct model_operation *op)
 {
 	if (!op->production && !op->sandbox && !op->contract.fixed_response &&
-		m->reader.diagnostics->errors == 0)
+		!backends_are_given(m, op) && !backends_are_given(m, NULL))
 		reader_refuse(&m->reader, "NoEndpoint", op->place,
 			"has no backend; add backends: [{url: \"http://HOST:PORT\"}] to this route, or set spec.backends for all routes");
 }

@@ -346,6 +346,20 @@ static bool pair_is_separated(
 	return false;
 }
 
+/* Adds a note if the route offers all that a stricter one does, which makes its guard useless. */
+static void alias_note(const struct backend_route *own, const struct backend_route *other,
+	const struct guard_pair *pair)
+{
+	struct reader *r = &own->model->reader;
+	const char *lost = loss_find(pair);
+
+	if (lost && template_covers(own->path.template, other->path.template))
+		reader_note(r, own->op->place,
+			arena_printf(r->a,
+				"lacks %s of %s, and reaches all of its paths at the backend; check backendPath",
+				lost, operation_describe(r->a, pair->strict)));
+}
+
 /* Works like pair_check if one of the two is an entry of spec.routes. */
 static bool listed_pair_check(
 	const struct search *s, const struct backend_route *own, const struct backend_route *other)
@@ -368,6 +382,7 @@ static bool listed_pair_check(
 		return pair_check(s, own, other);
 	} else if (has_method && !pair_is_separated(s, own, other)) {
 		loss_report(&pair, "whose path at the backend all its calls reach");
+		alias_note(own, other, &pair);
 	}
 	return false;
 }

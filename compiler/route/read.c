@@ -90,6 +90,20 @@ static const char *name_of(struct arena *a, const struct model_route *route)
 	return name;
 }
 
+/* Refuses and removes the fields of an open route that need credentials. */
+static void open_route_check(struct reader *r, struct place p, struct json *settings)
+{
+	static const char *const fields[] = { "security", "scopes", "claims" };
+
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+		if (json_is_true(json_get(settings, "open")) &&
+			json_first(json_get(settings, fields[i]))) {
+			reader_refuse(r, "InvalidRoute", place_get(r, p, fields[i]),
+				"cannot be checked, because the route is open; remove this field, or open: true");
+			json_remove(settings, fields[i]);
+		}
+}
+
 /* Makes the route's settings a rule, and checks them. */
 static void settings_read(struct model *m, struct place p, struct model_route *route)
 {
@@ -105,6 +119,7 @@ static void settings_read(struct model *m, struct place p, struct model_route *r
 				"is not a field of routes; remove it, or move it to a rule in spec.operations");
 			json_remove(settings, only_in_rules[i]);
 		}
+	open_route_check(r, p, settings);
 	route->rule = (struct model_rule){ p, .is_route = true };
 	route->rule.place.at = settings;
 	rule_check_settings(m, &route->rule);

@@ -141,12 +141,14 @@ static void group_check(struct reader *r, const struct model_rule *rule)
 				kind, kind, remedy);
 }
 
-static void member_refuse(struct model *m, struct place p)
+static void member_refuse(struct model *m, const struct model_rule *rule, struct place p)
 {
+	const char *list = rule->is_route ? "routes" : "operations";
 	const char *text = levels_explain_field(m, json_key(p.at), FIELD_IN_RULE);
 
-	reader_refuse(&m->reader, "InvalidRule", p, "is not a setting of operations%s",
-		text ? text : "; check its spelling with kubectl explain api.spec.operations");
+	reader_refuse(&m->reader, "InvalidRule", p, "is not a setting of %s%s%s", list,
+		text ? text : "; check its spelling with kubectl explain api.spec.",
+		text ? "" : list);
 }
 
 /* Raises the stage version for the rule's fields. An older gateway refuses an unknown field even in
@@ -174,7 +176,7 @@ void rule_check_settings(struct model *m, const struct model_rule *rule)
 	json_foreach (v, rule->place.at)
 		if (member_is_setting(v) &&
 			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
-			member_refuse(m, place_member(r, rule->place, v));
+			member_refuse(m, rule, place_member(r, rule->place, v));
 	/* A rule needs at least one member besides `match` and `optional`. */
 	if (!rule->is_route && json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,

@@ -98,7 +98,9 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: /*, methods: [GET, get]}", "methods[1]: is \"get\", expected GET" },
 		{ "{path: /*, methods: [HEAD]}", "write GET, which includes HEAD" },
 		{ "{path: /*, match: x}", "match: is not a field of routes" },
-		{ "{path: /*, backend: x}", "spec.routes[0].backend: " },
+		{ "{path: /*, backend: x}", "spec.routes[0].backend: is not a setting of routes; check its spelling with kubectl explain api.spec.routes" },
+		{ "{path: /*, open: true, scopes: [x]}", "spec.routes[0].scopes: cannot be checked, because the route is open" },
+		{ "{path: /*, backends: [{url: app}]}", "spec.routes[0].backends[0].url: " },
 		{ "{path: /a/*}, {path: /a/**}", "spec.routes[1]: takes the same calls as spec.routes[0]" },
 		{ "{path: '/{a}', methods: [GET, PUT]}, {path: '/{b}', methods: [PUT]}", "spec.routes[1]: takes the same calls" },
 		{ "{path: /a/*, backendPath: /v1}", "write /v1/*" },
@@ -216,6 +218,20 @@ static void a_policy_that_closes_a_route_makes_no_list_invalid(void **state UNUS
 	assert_true(found.warnings > 0);
 }
 
+static void an_open_route_with_all_paths_of_a_guarded_one_gets_a_note(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct toolkit_diagnostics found = compile(
+		a, NULL, "routes: [{path: /*, open: true}, {path: /api/*, backendPath: /*}]");
+
+	assert_int_equal(found.notes.n, 1);
+	assert_non_null(strstr(
+		found.notes.at[0], "spec.routes[0]: lacks the credentials of the route /api/*"));
+	found = compile(
+		a, NULL, "routes: [{path: /a/*, open: true}, {path: /api/*, backendPath: /*}]");
+	assert_int_equal(found.notes.n, 0);
+}
+
 static void an_api_has_at_most_128_routes(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -239,6 +255,7 @@ int main(void)
 		cmocka_unit_test(a_route_neither_covers_a_document_nor_takes_its_guarded_calls),
 		cmocka_unit_test(a_lost_limit_or_header_rule_gets_only_a_warning),
 		cmocka_unit_test(a_policy_that_closes_a_route_makes_no_list_invalid),
+		cmocka_unit_test(an_open_route_with_all_paths_of_a_guarded_one_gets_a_note),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};
 
