@@ -38,6 +38,10 @@ struct route_base {
 	const struct contract_api *api;
 	struct node *paths;
 	bool *may_have_rival; /* for each of api->paths */
+	/* All templates are in lower case and have no spanning segment, and no base path is longer.
+	 */
+	bool is_plain;
+	uint64_t depths; /* a bit for each template's number of segments before "*", modulo 64 */
 };
 
 struct route_table {
@@ -227,6 +231,36 @@ static bool base_path_has_longer(const struct contract *c, const char *base_path
 	return false;
 }
 
+/* Returns whether the text has neither a capital letter nor a semicolon. */
+static bool text_is_plain(struct span text)
+{
+	for (size_t i = 0; i < text.n; i++)
+		if ((text.at[i] >= 'A' && text.at[i] <= 'Z') || text.at[i] == ';')
+			return false;
+	return true;
+}
+
+static uint64_t depth_bit(uint32_t n_segments)
+{
+	return UINT64_C(1) << n_segments % 64;
+}
+
+static void base_summarize(struct arena *a, struct route_base *base, bool has_fork)
+{
+	base->is_plain = !has_fork;
+	for (size_t i = 0; i < base->api->n_paths; i++) {
+		const char *template = base->api->paths[i].template;
+
+		base->depths |=
+			depth_bit(segments_count(span_of(template)) - str_ends(template, "/*"));
+		if (!text_is_plain(span_of(template))) /* the names of parameters do not count */
+			base->is_plain &=
+				text_is_plain(span_of(contract_template_shape(a, template)));
+	}
+	base->may_have_rival = arena_alloc(a, (base->api->n_paths + 1) * sizeof(bool));
+	rivals_mark(base, base->paths, has_fork);
+}
+
 struct route_table *route_table_new(struct arena *a, const struct contract *c)
 {
 	struct route_table *table = arena_alloc(a, sizeof(*table));
@@ -247,8 +281,7 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 			spans |= api->paths[k].spanning > 0;
 		for (size_t k = 0; k < api->n_paths; k++)
 			add_path(a, base->paths, &api->paths[k], spans);
-		base->may_have_rival = arena_alloc(a, (api->n_paths + 1) * sizeof(bool));
-		rivals_mark(base, base->paths, spans || base_path_has_longer(c, api->base_path));
+		base_summarize(a, base, spans || base_path_has_longer(c, api->base_path));
 		node->here = base;
 	}
 	return table;
@@ -413,6 +446,24 @@ static const char *sent_end(const struct target *t, size_t n)
 	return sent_skip(t->sent.at, t->path.n - n);
 }
 
+/* Returns whether the path, which has matched `own`, matches no earlier template in another letter
+ * case or without its suffix. This is a shortcut for ordinary calls, so in doubt it returns false.
+ */
+static bool path_is_unambiguous(
+	const struct route_base *base, struct span path, const struct contract_path *own)
+{
+	if (!base->is_plain || !text_is_plain(path))
+		return false;
+	/* Without its suffix, a path can only match another template that ends in that segment. */
+	if (!(base->depths & depth_bit(segments_count(path))))
+		return true;
+	for (size_t n = path.n; n-- > 0 && path.at[n] != '/';)
+		if (path.at[n] == '.' &&
+			match(base->paths, (struct span){ path.at, n }, NULL) != own)
+			return false;
+	return true;
+}
+
 static void route_search(const struct route_table *table, const struct target *t, struct fall *fall,
 	struct route *ret)
 {
@@ -440,7 +491,8 @@ static void route_search(const struct route_table *table, const struct target *t
 	if (ret->path && ret->path->spanning)
 		ret->n_surplus =
 			segments_count(rest) - segments_count(span_of(ret->path->template));
-	ret->may_have_rival = !ret->path || base->may_have_rival[ret->path - base->api->paths];
+	ret->may_have_rival = !ret->path || (base->may_have_rival[ret->path - base->api->paths] &&
+						    !path_is_unambiguous(base, rest, ret->path));
 	if (ret->path && !ret->is_base_path && t->sent.at)
 		ret->sent = sent_end(t, ret->rest.n);
 }
