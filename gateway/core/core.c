@@ -500,16 +500,23 @@ static bool (*const steps[])(struct decision *d) = {
 	is_within_limits,
 };
 
+static bool steps_pass(struct decision *d)
+{
+	/* Unrolled, the loop calls each step directly. */
+#pragma GCC unroll 64
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
+		if (!steps[i](d))
+			return false;
+	return true;
+}
+
 void core_decide(
 	struct core *core, struct arena *a, const struct core_request *r, struct verdict *ret)
 {
 	struct decision d = { .core = core, .a = a, .request = r, .mcp = r->mcp, .verdict = ret };
-	size_t i = 0;
 
 	*ret = (struct verdict){ 0 };
-	while (i < ARRAY_LEN(steps) && steps[i](&d))
-		i++;
-	if (i == ARRAY_LEN(steps))
+	if (steps_pass(&d))
 		forward(&d);
 	else if (!ret->authorization) /* the service's denial has its own challenges */
 		challenges_add(&d);

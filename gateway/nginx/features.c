@@ -91,6 +91,7 @@ static const struct {
 	bool (*load)(struct apim *m, struct err *err);
 	void (*replace)(struct apim *m, struct apim *old);
 } revision_features[FEATURES] = {
+	[FEATURE_LOG] = { .load = log_load },
 	[FEATURE_SERIES] = { .load = series_load },
 	[FEATURE_TRUST] = { .load = trust_load },
 	[FEATURE_FETCH] = { .load = fetch_load },

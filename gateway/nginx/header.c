@@ -140,18 +140,33 @@ bool header_add(ngx_list_t *list, const char *name, struct span value)
 	return value.n == 0 || header_push(list, name, value);
 }
 
-/* The list is made anew: nginx keeps pointers into the old one. */
+static const ngx_table_elt_t *header_find_dropped(
+	ngx_list_t *list, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg)
+{
+	header_foreach (h, list)
+		if (!stays(arg, h))
+			return h;
+	return NULL;
+}
+
+/* If a header is dropped, the list is made anew, because nginx keeps pointers into the old one. */
 bool headers_filter(
 	ngx_http_request_t *r, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg)
 {
+	const ngx_table_elt_t *first_dropped =
+		header_find_dropped(&r->headers_in.headers, stays, arg);
 	const ngx_list_t old = r->headers_in.headers;
+	bool is_checked = true;
 
+	if (!first_dropped)
+		return true;
 	if (ngx_list_init(&r->headers_in.headers, r->pool, old.part.nelts + 3, old.size) != NGX_OK)
 		return false;
 	header_foreach (h, &old) {
 		ngx_table_elt_t *copy;
 
-		if (!stays(arg, h))
+		is_checked = is_checked && h != first_dropped;
+		if (h == first_dropped || (!is_checked && !stays(arg, h)))
 			continue;
 		copy = ngx_list_push(&r->headers_in.headers);
 		if (!copy)

@@ -132,6 +132,31 @@ static inline void add_text(struct line *l, const char *key, struct span s)
 	add(l, "\"");
 }
 
+/* Adds a text that is known to need no escaping. */
+static inline void add_span(struct line *l, struct span s)
+{
+	if (s.n <= (size_t)(l->end - l->at))
+		l->at = mempcpy(l->at, s.at, s.n);
+}
+
+/* The state is an array of spans, parallel to the contract's APIs. */
+bool log_load(struct apim *m, struct err *err UNUSED)
+{
+	const struct contract *c = m->contract;
+	struct span *names = arena_alloc(m->arena, (c->n_apis + 1) * sizeof(*names));
+
+	for (size_t i = 0; i < c->n_apis; i++) {
+		char text[2 * LONGEST_NAME + sizeof(",\"api\":\"\",\"version\":\"\"")];
+		struct line l = { text, text + sizeof(text) };
+
+		add_text(&l, ",\"api\":", span_of(c->apis[i].title));
+		add_text(&l, ",\"version\":", span_of(c->apis[i].version));
+		names[i] = span_of(arena_dupn(m->arena, text, (size_t)(l.at - text)));
+	}
+	m->features[FEATURE_LOG] = names;
+	return true;
+}
+
 static void add_time(struct line *l)
 {
 	static char text[sizeof("{\"time\":\"2026-11-23T12:00:00")];
@@ -143,7 +168,7 @@ static void add_time(struct line *l)
 		(void)strftime(text, sizeof(text), "{\"time\":\"%Y-%m-%dT%H:%M:%S",
 			gmtime_r(&now->sec, &tm));
 	of = now->sec;
-	add(l, text);
+	add_span(l, (struct span){ text, sizeof(text) - 1 });
 	add_number(l, now->msec < 10 ? ".00" : now->msec < 100 ? ".0" : ".", now->msec);
 	add(l, "Z\"");
 }
@@ -196,13 +221,12 @@ static void add_cost(struct line *l, struct cost cost)
 
 static void add_verdict(struct line *l, const struct ctx *ctx)
 {
+	const struct span *api_names = ctx->apim->features[FEATURE_LOG];
 	const struct verdict *v = &ctx->verdict;
 
 	add_text(l, ",\"member\":", span_of(ctx->apim->member->name));
-	if (v->api) {
-		add_text(l, ",\"api\":", span_of(v->api->title));
-		add_text(l, ",\"version\":", span_of(v->api->version));
-	}
+	if (v->api)
+		add_span(l, api_names[v->api - ctx->apim->contract->apis]);
 	if (v->operation)
 		add_text(l, ",\"operation\":", span_of(v->operation->id));
 	if (ctx->mcp && ctx->mcp->tool)
@@ -227,7 +251,11 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	}
 	add_violations(l, ",\"violations\":", ctx, &v->violations);
 	add_violations(l, ",\"response_violations\":", ctx, &ctx->response_violations);
-	add_text(l, ",\"request_id\":", ctx->id);
+	if (ctx->id.n == 0)
+		return;
+	add(l, ",\"request_id\":\"");
+	add_span(l, ctx->id); /* request_id admits only letters, digits, "-", "_" and "." */
+	add(l, "\"");
 }
 
 /* Adds the keys for `learn`, and leaves room for the end of the line. */

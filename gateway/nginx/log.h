@@ -11,6 +11,9 @@
 
 #include "gateway/nginx/context.h"
 
+/* Formats the title and version of each API once, for all of its lines. */
+bool log_load(struct apim *m, struct err *err);
+
 ngx_int_t log_request(ngx_http_request_t *r);
 void log_stop(struct apim *m);
 void log_open(void); /* makes writes to a pipe non-blocking; call it before workers start */

@@ -1,6 +1,7 @@
 #include "gateway/core/http/header.h"
 
 #include <ctype.h>
+#include <stdint.h>
 
 #include "lib/base/attr.h"
 
@@ -91,30 +92,31 @@ bool header_is_denied(struct span name, enum header_author author)
 						      span_starts_nocase(name, "x-accel-"));
 }
 
-static bool is_letter(char c)
+/* Returns whether the character is a letter, a digit, "-" or "_". */
+static bool character_is_usual(unsigned char c)
 {
-	return (unsigned int)((c | 0x20) - 'a') <= 'z' - 'a';
-}
+	static const uint64_t bits[256 / 64] = { 0x03ff200000000000, 0x07fffffe87fffffe };
 
-/* Returns whether the name has only letters, digits, "-" and this further punctuation. */
-static bool name_consists_of(struct span name, struct span punctuation)
-{
-	for (size_t i = 0; i < name.n; i++)
-		if (!is_letter(name.at[i]) && name.at[i] != '-' &&
-			!isdigit((unsigned char)name.at[i]) &&
-			!memchr(punctuation.at, name.at[i], punctuation.n))
-			return false;
-	return name.n > 0;
+	return bits[c / 64] >> c % 64 & 1;
 }
 
 bool header_name_is_valid(struct span name)
 {
-	return name_consists_of(name, span_of("!#$%&'*+.^_`|~"));
+	static const char punctuation[] = "!#$%&'*+.^`|~";
+
+	for (size_t i = 0; i < name.n; i++)
+		if (!character_is_usual((unsigned char)name.at[i]) &&
+			!memchr(punctuation, name.at[i], sizeof(punctuation) - 1))
+			return false;
+	return name.n > 0;
 }
 
 bool header_name_is_usual(struct span name)
 {
-	return name_consists_of(name, span_of("_"));
+	for (size_t i = 0; i < name.n; i++)
+		if (!character_is_usual((unsigned char)name.at[i]))
+			return false;
+	return name.n > 0;
 }
 
 bool header_name_is_lower(const char *name)

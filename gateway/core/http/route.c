@@ -513,13 +513,12 @@ bool path_falls_to(const struct contract_path *p, const struct route *wider, enu
 void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
 	struct route *route)
 {
-	struct fall fall;
-	struct route wider;
-
 	if (!route->path || route->path->n_fallbacks == 0 || path_has_method(route->path, method))
 		return;
-	fall.method = method;
-	fall.n_skipped = 0;
+	/* Declared this late, so that the usual call does not pay for clearing them. */
+	struct fall fall = { .method = method };
+	struct route wider;
+
 	route_search(table, t, &fall, &wider);
 	if (!wider.path)
 		return;

@@ -45,9 +45,16 @@ static bool identity_coding_add(ngx_list_t *list, const struct verdict *v)
 	       header_push(list, "Accept-Encoding", span_of("identity"));
 }
 
-static bool header_goes_to_backend(
-	const struct apim *m, const struct ctx *ctx, const ngx_table_elt_t *h)
+struct stripping {
+	const struct apim *m;
+	const struct ctx *ctx;
+	bool is_inspected; /* the result of response_is_inspected */
+};
+
+static bool header_goes_to_backend(const struct stripping *s, const ngx_table_elt_t *h)
 {
+	const struct apim *m = s->m;
+	const struct ctx *ctx = s->ctx;
 	const struct span name = span_of_ngx(&h->key);
 	const struct verdict *v = &ctx->verdict;
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
@@ -59,7 +66,7 @@ static bool header_goes_to_backend(
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;
-	if (response_is_inspected(v) && header_hinders_inspection(v, name))
+	if (s->is_inspected && header_hinders_inspection(v, name))
 		return false;
 	/* nginx replaces framing headers only in their usual spelling, but PHP reads
 	 * Content.Encoding as Content-Encoding. */
@@ -70,11 +77,6 @@ static bool header_goes_to_backend(
 	return !header_is_reserved(m, name) &&
 	       !trace_replaces(ctx, (const char *)h->lowcase_key, name.n);
 }
-
-struct stripping {
-	const struct apim *m;
-	const struct ctx *ctx;
-};
 
 static bool header_is_kept(const void *arg, ngx_table_elt_t *h)
 {
@@ -87,7 +89,7 @@ static bool header_is_kept(const void *arg, ngx_table_elt_t *h)
 		if (h->value.len == 0)
 			return false;
 	}
-	return header_goes_to_backend(s->m, s->ctx, h);
+	return header_goes_to_backend(s, h);
 }
 
 static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
@@ -105,11 +107,11 @@ static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
-	const struct stripping s = { m, ctx };
+	const struct stripping s = { m, ctx, response_is_inspected(&ctx->verdict) };
 	const char *bearer = ctx->verdict.bearer;
 	ngx_list_t *list = &r->headers_in.headers;
 	const bool is_scanned = meter_scans_body(&ctx->verdict);
-	const bool needs_identity = is_scanned || response_is_inspected(&ctx->verdict);
+	const bool needs_identity = is_scanned || s.is_inspected;
 
 	if (is_scanned && !headers_remove(r, "accept-encoding"))
 		return false;

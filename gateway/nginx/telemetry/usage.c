@@ -159,6 +159,9 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	uint64_t ms)
 {
 	const struct verdict *v = &ctx->verdict;
+
+	if (!usage_counts_of(m) || !v->api)
+		return;
 	struct usage u = {
 		.application = v->application,
 		.application_id = v->application_id,
@@ -172,8 +175,6 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		.ms = (uint32_t)ngx_min(ms, UINT32_MAX),
 	};
 
-	if (!usage_counts_of(m) || !v->api)
-		return;
 	u.member = span_of(m->member->name);
 	u.lost = loss_take(u.member);
 	u.api = span_of(v->api->title);
