@@ -11,7 +11,7 @@ unset MAKEFLAGS
 OLD=${OLD:+$(readlink -m "$OLD")}
 OUT=build/bench/sections
 # The sections with a cluster come last, so that it takes no CPU time from the others. compare needs a new cluster.
-ALL=(proxies tls open-calls validation hooks members services growth ${OLD:+idle} compare kaniko builders)
+ALL=(proxies tls open-calls validation hooks members routes services growth ${OLD:+idle} compare kaniko builders)
 
 usage_error() { echo "bench: $*" >&2 && exit 2; }
 cluster_start() { cluster_is_up || hack/up.sh --minimal; }
@@ -46,6 +46,7 @@ section_measure() {
 	validation) bench/validation/run.sh ;;
 	hooks) bench/hook/run.sh ;;
 	members) bench/gateway/instructions.py build/release --members 60 ;;
+	routes) bench/gateway/routes.py build/release ${OLD:+--old "$OLD/build/release"} ;;
 	services) bench/gateway/services.py build/release ${OLD:+"$OLD/build/release"} ;;
 	growth) make --no-print-directory -s build/release/bench/past && bench/growth/run.py build/release ;;
 	idle) /usr/bin/python3 bench/gateway/idle.py "$OLD" ;;

@@ -28,6 +28,7 @@ import socket
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable
 from typing import Any
 
 # These have no annotations.
@@ -81,6 +82,21 @@ def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int) -> dict[
     return {"GATEWAY_MEMBERS_DIR": str(members), "GATEWAY_STAGE_DIR": str(folder / "stage"), "API_NAMESPACE": "bench"}
 
 
+def counted_nginx(work: pathlib.Path, name: str) -> list[str]:
+    """Returns the command that runs nginx as one process under callgrind."""
+    return [shutil.which("valgrind") or "valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
+            bench.NGINX, "-g", "master_process off;"]
+
+
+def await_health(server: Any) -> Any:
+    while not bench.answers(server.port, "/health"):
+        if server.process.poll() is not None or time.monotonic() - server.started > START_SECONDS:
+            server.stop()
+            raise SystemExit(f"the server did not start:\n{pathlib.Path(server.log.name).read_text()}")
+        time.sleep(0.1)
+    return server
+
+
 def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path, members: int) -> Any:
     settings = bench.settings_of(work, programs, name, contract) | {"GATEWAY_CREDENTIALS_DIR": str(contract.parent)}
     settings["GATEWAY_MEMORY_MIB"] = "1024"  # as in a pod, the gateway watches a limit; valgrind needs much of it
@@ -88,17 +104,11 @@ def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contrac
         settings |= members_write(contract.parent, programs, members)
     # The launcher compiles the members, so it has to run. It starts this script in place of nginx.
     script = work / f"{name}.sh"
-    command = [shutil.which("valgrind") or "valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
-               bench.NGINX, "-g", "master_process off;"]
+    command = counted_nginx(work, name)
     script.write_text(f'#!/bin/sh\ncase "$*" in *nginx.conf) exec {shlex.join(command)} "$@";; esac\nexec {shlex.quote(bench.NGINX)} "$@"\n')
     script.chmod(0o755)
-    server = bench.Server([programs / "bin/gateway"], int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log", settings | {"GATEWAY_NGINX": str(script)})
-    while not bench.answers(server.port, "/health"):
-        if server.process.poll() is not None or time.monotonic() - server.started > START_SECONDS:
-            server.stop()
-            raise SystemExit(f"{programs}: the gateway did not start:\n{(work / f'{name}.log').read_text()}")
-        time.sleep(0.1)
-    return server
+    return await_health(bench.Server([programs / "bin/gateway"], int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log",
+                                     settings | {"GATEWAY_NGINX": str(script)}))
 
 
 def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[str], count: int) -> None:
@@ -120,13 +130,8 @@ def sign_again(token: str, key: str) -> str:
     return f"{text.decode()}.{peers.base64url(hmac.digest(key.encode(), text, 'sha256')).decode()}"
 
 
-def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0) -> float:
-    folder, _, patch = candidate.partition(",")
-    programs = pathlib.Path(folder).resolve()
-    job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
-    if "sharedKey" in job:
-        tokens = [sign_again(token, job["sharedKey"]) for token in tokens]
-    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members)
+def count_requests(work: pathlib.Path, name: str, server: Any, load: Callable[[http.client.HTTPConnection, int], None], requests: int) -> float:
+    """Returns the server's instructions for one request of the load, and stops the server."""
     pid = (work / f"run-{name}/nginx.pid").read_text().strip()
 
     def control(option: str) -> None:
@@ -135,13 +140,23 @@ def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: i
         client = http.client.HTTPConnection("127.0.0.1", server.port, timeout=START_SECONDS)
         client.connect()
         control("--instr=on")
-        send(client, job, tokens, WARM_UP)
+        load(client, WARM_UP)
         control("--zero")
-        send(client, job, tokens, requests)
+        load(client, requests)
         control("--dump")
     finally:
         server.stop()
     return int(re.findall(r"^totals: (\d+)", (work / f"{name}.callgrind.1").read_text(), re.MULTILINE)[0]) / requests
+
+
+def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0) -> float:
+    folder, _, patch = candidate.partition(",")
+    programs = pathlib.Path(folder).resolve()
+    job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
+    if "sharedKey" in job:
+        tokens = [sign_again(token, job["sharedKey"]) for token in tokens]
+    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members)
+    return count_requests(work, name, server, lambda client, count: send(client, job, tokens, count), requests)
 
 
 def main() -> None:
