@@ -40,9 +40,11 @@ struct ctx {
 	const char *reason;
 	struct cost cost;
 	struct violations response_violations; /* violations that were logged, but not refused */
-	const char *ejected; /* the URL of a backend that this request got ejected */
-	bool is_quiet;	     /* a request for health or metrics */
-	bool has_whole_body; /* the end of the response has reached the body filter */
+	const char *ejected;	/* the URL of a backend that this request got ejected */
+	struct span backend_id; /* the response's X-Request-ID, if it differs from `id` */
+	bool is_terminated;	/* the gateway has ended the call without a response of its own */
+	bool is_quiet;		/* a request for health or metrics */
+	bool has_whole_body;	/* the end of the response has reached the body filter */
 	/* The state in which the last attempt at a backend ended. */
 	bool backend_has_timed_out;
 	bool client_was_connected;

@@ -256,6 +256,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	add(l, ",\"request_id\":\"");
 	add_span(l, ctx->id); /* request_id admits only letters, digits, "-", "_" and "." */
 	add(l, "\"");
+	add_text(l, ",\"backend_request_id\":", ctx->backend_id);
 }
 
 /* Adds the keys for `learn`, and leaves room for the end of the line. */
@@ -284,6 +285,9 @@ static ngx_uint_t status_of(const ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const ngx_uint_t sent = r->err_status ? r->err_status : r->headers_out.status;
 
+	/* nginx has 499 or 0 here, as if the client had left. */
+	if (ctx && ctx->is_terminated && (!r->header_sent || ctx->is_grpc))
+		return NGX_HTTP_SERVICE_UNAVAILABLE;
 	if (ctx && ctx->operation_status)
 		return ctx->operation_status;
 	return ctx && ctx->is_grpc ? grpc_http_status(ctx, sent) : sent;
@@ -336,26 +340,41 @@ static bool response_is_cut(const ngx_http_request_t *r, const struct ctx *ctx)
 	       r->headers_out.status != NGX_HTTP_SWITCHING_PROTOCOLS;
 }
 
-static const char *cut_reason(const ngx_http_request_t *r, const struct ctx *ctx)
+static const char *cut_reason(const struct ctx *ctx)
 {
 	if (!ctx->has_whole_body && ctx->client_was_connected)
 		return ctx->backend_has_timed_out ? "backend timed out during the response"
 						  : "backend failed during the response";
-	return compat_request_is_cut_by_shutdown(r) ? "gateway stopped during the response"
-						    : "client left during the response";
+	return "client left during the response";
+}
+
+/* Records that the worker's exit has ended the call, unless the client has the whole response. */
+static void stop_record(struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+
+	if (r->header_sent && !response_is_cut(r, ctx) &&
+		r->headers_out.status != NGX_HTTP_SWITCHING_PROTOCOLS)
+		return;
+	ctx->is_terminated = true;
+	ctx->reason = r->header_sent ? "gateway stopped during the response"
+				     : "gateway stopped before the response";
 }
 
 ngx_int_t log_request(ngx_http_request_t *r)
 {
 	static char line[PIPE_BUF]; /* on the stack it would be cleared each time */
 	struct ctx *ctx = ctx_get(r);
-	const ngx_uint_t status = status_of(r, ctx);
+	ngx_uint_t status;
 
 	drain_prepare(r);
 	if (ctx && ctx->is_quiet)
 		return NGX_OK;
+	if (ctx && compat_request_is_cut_by_shutdown(r))
+		stop_record(ctx);
 	if (ctx && response_is_cut(r, ctx) && !ctx->reason)
-		ctx->reason = cut_reason(r, ctx);
+		ctx->reason = cut_reason(ctx);
+	status = status_of(r, ctx);
 	if (ctx && ctx->verdict.api && ctx->verdict.api->cost != COST_NOWHERE)
 		meter_end(r, ctx);
 	if (ctx)
@@ -368,4 +387,16 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	cache_changed(apim_of(r), ctx, status);
 	write_line(line, format(r, ctx, line, sizeof(line)));
 	return NGX_OK;
+}
+
+void log_open_requests(struct apim *root)
+{
+	for (struct apim *m = root->next; m; m = m->next)
+		for (ngx_queue_t *q = ngx_queue_head(&m->requests);
+			q != ngx_queue_sentinel(&m->requests); q = ngx_queue_next(q)) {
+			struct ctx *ctx = ngx_queue_data(q, struct ctx, of_revision);
+
+			stop_record(ctx);
+			(void)log_request(ctx->request);
+		}
 }

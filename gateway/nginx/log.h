@@ -15,6 +15,10 @@
 bool log_load(struct apim *m, struct err *err);
 
 ngx_int_t log_request(ngx_http_request_t *r);
+
+/* Logs the requests that are still open when a worker exits at once, because nginx does not. */
+void log_open_requests(struct apim *root);
+
 void log_stop(struct apim *m);
 void log_open(void); /* makes writes to a pipe non-blocking; call it before workers start */
 

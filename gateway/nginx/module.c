@@ -277,6 +277,7 @@ static void exit_process(ngx_cycle_t *cycle)
 
 	if (!m || !m->member || !m->member->current)
 		return;
+	log_open_requests(m);
 	follow_stop(m);
 	features_stop(m);
 }

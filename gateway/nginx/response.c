@@ -27,6 +27,7 @@
 enum {
 	RETRY_AFTER_S = 5, /* for refusals whose end is not known */
 	LONGEST_RETRY_WAIT_S = 120,
+	LONGEST_LOGGED_IDS = 256,
 };
 
 static ngx_http_output_header_filter_pt next_header;
@@ -184,18 +185,34 @@ static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
-/* Adds X-Request-ID, unless the backend has sent its own. The ID in a cached response is replaced,
- * because it belongs to an earlier call. */
+static void backend_id_record(struct ctx *ctx, struct span id)
+{
+	const struct span earlier = ctx->backend_id;
+
+	if (id.n == ctx->id.n && memcmp(id.at, ctx->id.at, id.n) == 0)
+		return;
+	ctx->backend_id = earlier.n == 0 ? id
+					 : span_of(arena_printf(ctx->arena, "%.*s, %.*s",
+						   (int)ngx_min(earlier.n, LONGEST_LOGGED_IDS),
+						   earlier.at, (int)id.n, id.at));
+}
+
+/* Adds X-Request-ID. If the backend has sent its own, that is kept and recorded for the log. The ID
+ * in a cached response is replaced, because it belongs to an earlier call. */
 static ngx_int_t request_id_add(ngx_http_request_t *r, struct ctx *ctx)
 {
+	bool has_id = false;
+
 	header_foreach (h, &r->headers_out.headers) {
 		if (!header_is(h, "x-request-id") || h->hash == 0)
 			continue;
-		if (!r->cached)
-			return NGX_OK;
-		response_header_remove(&r->headers_out, h);
+		has_id = !r->cached;
+		if (has_id)
+			backend_id_record(ctx, span_of_ngx(&h->value));
+		else
+			response_header_remove(&r->headers_out, h);
 	}
-	return response_header_push(r, "X-Request-ID", ctx->id) ? NGX_OK : NGX_ERROR;
+	return has_id || response_header_push(r, "X-Request-ID", ctx->id) ? NGX_OK : NGX_ERROR;
 }
 
 /* Returns the names of the gateway's own headers that a browser's scripts may read. */

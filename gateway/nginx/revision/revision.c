@@ -241,12 +241,14 @@ static void requests_visit(struct apim *m, void (*visit)(struct ctx *ctx))
 static void request_end_as_outdated(struct ctx *ctx)
 {
 	ctx->reason = "its revision was replaced too long ago";
+	ctx->is_terminated = true;
 	compat_request_terminate(ctx->request);
 }
 
 static void request_end_as_deleted(struct ctx *ctx)
 {
 	ctx->reason = "its API has left the gateway";
+	ctx->is_terminated = true;
 	compat_request_terminate(ctx->request);
 }
 

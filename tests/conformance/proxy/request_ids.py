@@ -17,6 +17,8 @@ def every_response_has_the_request_id_of_the_log_or_of_the_backend(world, _, pro
     gateway = serve(world, OPEN + ANY + CACHED, {"closed": ANY})
     own = "/a" + say("news", "X-Request-Id:own", "Cache-Control:max-age=600")
     assert id_of(own, 200) == "own"
+    assert id_of("/a" + say("", "X-Request-ID:mine"), 200, "-H", "X-Request-ID: mine") == "mine"
+    head_of(gateway, protocol, "/a" + say("", "X-Request-ID:first", "X-Request-ID:second"))
     assert id_of("/a/x", 200, "-H", "X-Request-ID: mine") == "mine"
     assert id_of("/health", 200)
     calls = [("/a/x", 200), (own, 200), (own, 200), ("/a" + say(status=503), 503), ("/closed/x", 401), ("/none", 404), ("/a/%zz", 400),
@@ -24,4 +26,5 @@ def every_response_has_the_request_id_of_the_log_or_of_the_backend(world, _, pro
     ids = {id_of(*row) for row in calls}
     assert [len(one) for one in ids] == [32] * len(calls)
     wait("the IDs in the log", lambda: all(f'"request_id":"{one}"' in gateway.log_path.read_text() for one in ids))
+    assert [line["backend_request_id"] for line in gateway.log() if "backend_request_id" in line] == ["own", "first, second"]
     return gateway

@@ -1,10 +1,15 @@
 """The log tells a whole response from one that was cut off."""
+import contextlib
+import signal
+import socket
+
 import pytest
 
 from support.calls import OPEN
 from support.compiled import compile_documents, document
 from support.scripted import EVENTS, PROTOCOLS, ScriptedBackend, calling, script
-from support.world import running
+from support.streams import StreamBackend, open_all
+from support.world import running, wait
 
 EVENT = "data: {}\n\n"
 PATHS = "paths: {/**: {post: {}}, /stalled: {post: {x-apim-timeout-seconds: 3}}}"
@@ -34,4 +39,28 @@ def a_cut_response_is_logged_with_its_reason(world, _, protocol):
         "/a/stalled": (200, "backend timed out during the response"),
         "/a/left": (200, "client left during the response"),
         "/a/stopped": (200, "gateway stopped during the response")}
+    return gateway
+
+
+@pytest.mark.story(variants=[("{name} after draining", signal.SIGQUIT), ("{name} at once", signal.SIGINT)])
+def every_call_that_a_stopping_gateway_ends_is_logged_as_such(world, _, stop_signal):
+    held = "paths: {/**: {post: {responses: {200: {content: {application/json: {schema: {type: object}}}}}}}}"
+    with running(backend := ScriptedBackend(), streams := StreamBackend()), contextlib.ExitStack() as calls:
+        documents = {"a.yaml": document("A", "/a", OPEN + PATHS, backend.url),
+                     "h.yaml": document("H", "/held", OPEN + "x-apim-validation: {responses: enforce}\n" + held, backend.url),
+                     "s.yaml": document("S", "/s", OPEN + "paths: {/**: {get: {}, post: {}}}", f"http://127.0.0.1:{streams.port}")}
+        gateway = world.gateway(compile_documents(world, documents), GATEWAY_DRAIN_SECONDS="1", GATEWAY_WORKERS="1").start()
+        upload = calls.enter_context(socket.create_connection(("127.0.0.1", gateway.http)))
+        upload.sendall(b"POST /a/upload HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n1")
+        for _, protocol in PROTOCOLS:
+            calls.enter_context(calling(gateway, protocol, "/a/waiting", script(status=None, end="stalled")))
+            calls.enter_context(calling(gateway, protocol, "/held/x", script("{", end="stalled")))
+        wait("the calls at the backend", lambda: len(backend.paths) == 4)
+        for stream in open_all(gateway, "/s/x", streams):
+            calls.enter_context(stream.socket)
+        gateway.stop(stop_signal)
+    before, during = "gateway stopped before the response", "gateway stopped during the response"
+    assert sorted((line["path"], line["status"], line.get("reason")) for line in gateway.log()) == [
+        ("/a/upload", 503, before), *[("/a/waiting", 503, before)] * 2, *[("/held/x", 503, before)] * 2,
+        ("/s/x", 101, during), ("/s/x", 200, during), ("/s/x", 503, during)]
     return gateway
