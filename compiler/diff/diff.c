@@ -238,6 +238,14 @@ static bool origin_is_kept(struct arena *a, const char *old, const struct contra
 	return words_contain(fresh, old);
 }
 
+static bool headers_are_kept(const struct contract_words *old, const struct contract_cors *fresh)
+{
+	for (size_t i = 0; i < old->n; i++)
+		if (!cors_allows_header(fresh, span_of(old->at[i])))
+			return false;
+	return true;
+}
+
 static bool cors_is_kept(
 	struct arena *a, const struct contract_cors *old, const struct contract_cors *fresh)
 {
@@ -249,7 +257,7 @@ static bool cors_is_kept(
 		if (!origin_is_kept(a, old->origins.at[i], &fresh->origins))
 			return false;
 	return words_are_kept(&old->methods, &fresh->methods) &&
-	       words_are_kept(&old->headers, &fresh->headers) &&
+	       headers_are_kept(&old->headers, fresh) && headers_are_kept(&old->declared, fresh) &&
 	       words_are_kept(&old->exposed, &fresh->exposed) &&
 	       (fresh->credentials || !old->credentials);
 }

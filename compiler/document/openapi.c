@@ -11,6 +11,7 @@
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
 #include "compiler/mcp/tools.h"
+#include "compiler/openapi/cors.h"
 #include "compiler/openapi/endpoint.h"
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/reference.h"
@@ -329,6 +330,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	backend_paths_check(m);
 	grpc_check_base_path(m);
 	policy_lock_headers(m);
+	cors_allow_declared_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);
 	misplaced_check_fields(m, root);

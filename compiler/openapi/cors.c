@@ -2,13 +2,17 @@
 
 #include <ctype.h>
 
-#include "compiler/openapi/reader.h"
+#include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	MAX_WORD_BYTES = 512,
+};
 
 /* What [corsConfiguration] of the original says where a document says nothing. */
 static const char *const default_origins[] = { "*" };
@@ -96,8 +100,9 @@ static void read_list(
 		const char *word = json_str(v);
 		struct place at = place_element(r, p, n, v);
 
-		if (str_empty(word) || strlen(word) > 512)
-			reader_refuse(r, "InvalidCors", at, "expected a string of 1 to 512 bytes");
+		if (str_empty(word) || strlen(word) > MAX_WORD_BYTES)
+			reader_refuse(r, "InvalidCors", at, "expected a string of 1 to %d bytes",
+				MAX_WORD_BYTES);
 		else if (is_right(r, at, word))
 			texts[n++] = word;
 	}
@@ -258,6 +263,30 @@ void cors_allow_credentials_in(struct arena *a, struct contract_cors *c, const c
 	}
 	all[c->headers.n++] = header;
 	c->headers.at = all;
+}
+
+static void header_parameters_collect(
+	struct arena *a, const struct model_operation *op, struct vec *names)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (p->in == PARAMETER_IN_HEADER && strlen(p->name) <= MAX_WORD_BYTES &&
+			header_name_is_valid(span_of(p->name)))
+			vec_add(a, names, str_lower(a, p->name));
+	vec_foreach (const struct model_operation *, twin, &op->twins)
+		header_parameters_collect(a, twin, names);
+}
+
+void cors_allow_declared_headers(struct model *m)
+{
+	struct contract_cors *c = m->contract.cors;
+	struct vec names = { 0 };
+
+	if (!c || !c->has_default_headers)
+		return;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			header_parameters_collect(m->reader.a, op, &names);
+	keep(&m->reader, (const char **)(uintptr_t)names.at, names.n, &c->declared);
 }
 
 struct json *cors_as_field(struct reader *r, struct place p)

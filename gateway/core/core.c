@@ -306,7 +306,7 @@ static bool method_exists(struct decision *d)
 	else
 		fault_text(200, "", d->verdict);
 	if (method == METHOD_OPTIONS && d->route.api->cors)
-		cors_preflight(d->a, d->route.api->cors, methods, d->request, &d->verdict->cors);
+		cors_preflight(d->a, d->route.api->cors, methods, d->request, d->verdict);
 	d->verdict->allow = allowed(d->a, methods);
 	return false;
 }

@@ -1,6 +1,7 @@
 #include "gateway/core/cors.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "gateway/core/contract/finish.h"
@@ -155,15 +156,21 @@ bool cors_admits_cookie(
 	return c && c->credentials && origin_is_allowed(c, url);
 }
 
-/* Every name of the comma-separated list is allowed. */
-static bool headers_allowed(const struct contract_cors *c, struct span list)
+static int name_compare(const void *key, const void *word)
 {
-	struct span name;
+	const struct span *name = key;
+	const char *text = *(const char *const *)word;
+	const int order = strncasecmp(name->at, text, name->n);
 
-	while (span_next(&list, ',', &name))
-		if (name.n > 0 && (!header_name_is_valid(name) || !has(&c->headers, name, true)))
-			return false;
-	return true;
+	return order != 0 ? order : -(text[name->n] != '\0');
+}
+
+bool cors_allows_header(const struct contract_cors *c, struct span name)
+{
+	return header_name_is_valid(name) &&
+	       (has(&c->headers, name, true) ||
+		       (c->declared.n > 0 && bsearch(&name, c->declared.at, c->declared.n,
+						     sizeof(*c->declared.at), name_compare)));
 }
 
 static bool is_any(const struct contract_words *list)
@@ -174,24 +181,69 @@ static bool is_any(const struct contract_words *list)
 	return false;
 }
 
-void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int methods,
-	const struct core_request *r, struct cors *ret)
+/* Returns the listed headers, and those of the document that the page has asked for. A document may
+ * declare more than a proxy in front accepts in one response. */
+static struct span allowed_headers(
+	struct arena *a, const struct contract_cors *c, struct span requested)
 {
-	struct span method = only(r, "access-control-request-method");
+	const struct span listed = joined(a, &c->headers);
+	struct span name;
+	struct str s;
+
+	str_init(&s, a, listed.n + 2 * (size_t)MAX_REQUESTED + 2);
+	str_addn(&s, listed.at, listed.n);
+	while (span_next(&requested, ',', &name))
+		if (name.n > 0 && !has(&c->headers, name, true))
+			str_addf(&s, ", %.*s", (int)name.n, name.at);
+	return (struct span){ s.ptr, s.len };
+}
+
+/* Returns why the preflight is refused, and stores the offending value. Returns NULL if it is not.
+ */
+static const char *preflight_refusal(const struct contract_cors *c, unsigned int methods,
+	const struct core_request *r, const struct cors *simple, struct span *ret_value)
+{
+	const struct span method = only(r, "access-control-request-method");
 	struct span requested = only(r, "access-control-request-headers");
 
+	*ret_value = only(r, "origin");
+	if (simple->origin.n == 0)
+		return "preflight: origin not allowed";
+	*ret_value = method;
+	if (method.n == 0 || !has(&c->methods, method, false))
+		return "preflight: method not allowed";
+	if (!(method_parse(method.at, method.n) & methods))
+		return "preflight: no such method";
+	*ret_value = requested;
+	if (requested.n > MAX_REQUESTED)
+		return "preflight: too many headers";
+	while (span_next(&requested, ',', ret_value))
+		if (ret_value->n > 0 && !cors_allows_header(c, *ret_value))
+			return "preflight: header not allowed";
+	return NULL;
+}
+
+void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int methods,
+	const struct core_request *r, struct verdict *v)
+{
+	const struct span method = only(r, "access-control-request-method");
+	const struct span requested = only(r, "access-control-request-headers");
+	struct cors *ret = &v->cors;
+	struct span value;
+	const char *why;
+
 	cors_simple(c, r, ret);
-	if (ret->origin.n == 0)
-		return;
-	if (method.n == 0 || !(method_parse(method.at, method.n) & methods) ||
-		!has(&c->methods, method, false) || requested.n > MAX_REQUESTED ||
-		!headers_allowed(c, requested)) {
+	why = preflight_refusal(c, methods, r, ret, &value);
+	if (why) {
 		*ret = (struct cors){ .is_on = true };
+		/* Without a method, this is a plain OPTIONS request, and nothing was refused. */
+		v->reason = method.n > 0 ? why : NULL;
+		v->detail = method.n > 0 ? arena_dupn(a, value.at, value.n) : NULL;
 		return;
 	}
 	/* "*" does not cover Authorization in browsers: what was asked for is named instead. */
 	ret->methods = is_any(&c->methods) ? method : joined(a, &c->methods);
-	ret->headers = is_any(&c->headers) ? requested : joined(a, &c->headers);
+	ret->headers = is_any(&c->headers) ? requested : allowed_headers(a, c, requested);
 	if (c->max_age_s >= 0)
 		ret->max_age = arena_printf(a, "%lld", (long long)c->max_age_s);
 }

@@ -23,9 +23,13 @@ bool cors_wildcard_matches(const char *wildcard, struct span origin);
 /* Any answer to that request. */
 void cors_simple(const struct contract_cors *c, const struct core_request *r, struct cors *ret);
 
-/* An OPTIONS request that no operation takes; methods: those that the path has. */
+/* Sets v->cors for an OPTIONS request that no operation takes. `methods` are those of the path. If
+ * a preflight is refused, it also sets the verdict's reason and detail for the log. */
 void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int methods,
-	const struct core_request *r, struct cors *ret);
+	const struct core_request *r, struct verdict *v);
+
+/* Returns whether a page may send this request header. */
+bool cors_allows_header(const struct contract_cors *c, struct span name);
 
 /* Returns false if the request comes from a page whose origin is neither the API's own nor listed
  * with credentials. c is NULL for an API without `cors`. */

@@ -78,7 +78,7 @@ bool decision_has_method(struct decision *d, enum method method, const char *all
 		return decision_refuse(d, REFUSAL_NO_METHOD);
 	fault_text(200, "", v);
 	if (v->api->cors)
-		cors_preflight(d->a, v->api->cors, method, d->request, &v->cors);
+		cors_preflight(d->a, v->api->cors, method, d->request, v);
 	return false;
 }
 

@@ -441,6 +441,8 @@ struct contract_cors {
 	struct contract_words origins; /* "https://shop.example", or a wildcard of cors.h */
 	struct contract_words methods;
 	struct contract_words headers; /* of requests; compared without regard to case */
+	/* Further request headers: those that the document declares, in lower case and sorted. */
+	struct contract_words declared;
 	struct contract_words exposed; /* the response headers that pages may read */
 	const char *exposed_text;      /* the same as a header's value; filled by the loader */
 	int64_t max_age_s;	       /* of a preflight's result; -1 leaves it to the browser */

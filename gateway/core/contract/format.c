@@ -178,6 +178,7 @@ static const struct row cors_rows[] = {
 	{ "origins", ROW_TEXT, ALL(origins, CONTRACT_MAX_CORS), NOT_EMPTY, A_LIST_ITEM },
 	{ "methods", ROW_TEXT, ALL(methods, CONTRACT_MAX_CORS), NOT_EMPTY, A_LIST_ITEM },
 	{ "headers", ROW_TEXT, ALL(headers, CONTRACT_MAX_CORS), NOT_EMPTY, A_LIST_ITEM },
+	{ "declaredHeaders", ROW_TEXT, ALL(declared, PARAMETERS_MAX), A_LIST_ITEM },
 	{ "credentials", ROW_FLAG, ONE(credentials), REQUIRED },
 	{ "exposed", ROW_TEXT, ALL(exposed, CONTRACT_MAX_CORS), A_LIST_ITEM },
 	{ "maxAgeSeconds", ROW_NUMBER, ONE(max_age_s), RANGE(0, CONTRACT_MAX_CORS_AGE_S), .absent = -1 },

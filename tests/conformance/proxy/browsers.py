@@ -4,6 +4,7 @@ import itertools
 import pytest
 
 from support.calls import OPEN, bearer, call, head_of
+from support.scripted import PROTOCOLS
 from support.shared import DEDICATED_AND_MEMBER, api, serve_either, unlimited
 from support.traffic import ANY, say, serve, url
 from support.world import running
@@ -49,6 +50,32 @@ def a_preflight_allows_the_headers_of_credentials_by_default(world, _):
     gateway = serve(world, text, documents, api={"authHeader": {"name": "X-Token"}, "apiPolicies": [policy]})
     for base, header in itertools.product(("a", "own", "listed"), ("shop-key", "x-token", "content-type", "x-other")):
         assert allows(base, header) == ((base == "listed") == (header == "x-other")), (base, header)
+    return gateway
+
+
+@pytest.mark.story(variants=PROTOCOLS)
+def a_preflight_allows_declared_headers_and_logs_what_it_refuses(world, _, protocol):
+    many = ", ".join(f"{{name: X-Field-{i}, in: header}}" for i in range(500))
+    text = (f"paths: {{/x: {{parameters: [{many}], get: {{}}, put: {{}}, post: {{parameters: [{{name: Idempotency-Key, in: header}}, {{name: '*', in: header}}, "
+            "{name: page, in: query}]}}, /hidden: {get: {x-apim-hidden: true, parameters: [{name: X-Debug, in: header}]}}}\n")
+    cors = "x-wso2-cors: {accessControlAllowOrigins: ['https://shop.test'], accessControlAllowMethods: [GET, POST, DELETE]"
+    gateway = serve(world, OPEN + text + cors + "}", {"listed": OPEN + text + cors + ", accessControlAllowHeaders: [x-other]}"})
+    rows = [("a", "https://shop.test", "POST", "content-type,idempotency-key, x-field-499", None, None),
+            ("a", "https://shop.test", "POST", "x-field-7,x-field-500", "header not allowed", "x-field-500"),
+            ("a", "https://shop.test", "POST", "x-field-", "header not allowed", "x-field-"),
+            ("a", "https://shop.test", "GET", "page", "header not allowed", "page"),
+            ("a", "https://shop.test", "GET", "x-debug", "header not allowed", "x-debug"),
+            ("listed", "https://shop.test", "POST", "idempotency-key", "header not allowed", "idempotency-key"),
+            ("a", "https://shop.test", "PUT", "", "method not allowed", "PUT"), ("a", "https://shop.test", "DELETE", "", "no such method", "DELETE"),
+            ("a", 'http://"localhost":3000', "GET", "", "origin not allowed", 'http://"localhost":3000'), ("a", "https://other.test", "", "", None, None)]
+    for base, origin, method, names, reason, _ in rows:
+        status, headers = head_of(gateway, protocol, f"/{base}/x", "-X", "OPTIONS", "-H", f"Origin: {origin}",
+                                  "-H", f"Access-Control-Request-Method: {method}", "-H", f"Access-Control-Request-Headers: {names}")
+        assert (status, "Access-Control-Allow-Origin" in headers) == (200, bool(method) and not reason), (origin, method, names)
+        if method and not reason:
+            assert headers["Access-Control-Allow-Headers"].endswith("authorization, idempotency-key, x-field-499")
+    gateway.stop()
+    assert [(line.get("reason"), line.get("detail")) for line in gateway.log()] == [(reason and "preflight: " + reason, detail) for *_, reason, detail in rows]
     return gateway
 
 

@@ -70,10 +70,10 @@ static struct cors preflight(struct arena *a, const char *method, const char *re
 	const char *headers[] = { "origin", "https://shop.example", "access-control-request-method",
 		method, "access-control-request-headers", requested, NULL };
 	const struct core_request r = { .header = find, .arg = headers };
-	struct cors cors;
+	struct verdict v = { 0 };
 
-	cors_preflight(a, shop(a), METHOD_GET | METHOD_DELETE, &r, &cors);
-	return cors;
+	cors_preflight(a, shop(a), METHOD_GET | METHOD_DELETE, &r, &v);
+	return v.cors;
 }
 
 static void a_preflight_needs_a_method_and_headers_that_are_listed(void **state)
