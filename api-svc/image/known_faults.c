@@ -157,6 +157,11 @@ static bool status_can_flood_canary(const struct served_operation *s)
 	return n_balanced > 1 && e->retry_codes.n > 0 && s->op->attempts > 1;
 }
 
+static bool redirect_uses_parameter(const struct served_operation *s)
+{
+	return s->op->redirect_template != NULL;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -191,6 +196,8 @@ static const struct known_fault faults[] = {
 		"the path in an operation's own endpoint can bypass another operation's guard" },
 	{ STAGE_VERSION_RETRIED_STATUS, status_can_flood_canary,
 		"one status in retryOn sends all calls to the other backends for five seconds" },
+	{ STAGE_VERSION_REDIRECTS, redirect_uses_parameter,
+		"a redirect has the names of parameters instead of their values" },
 };
 
 static bool contract_is_affected(

@@ -29,6 +29,7 @@ enum {
 	STAGE_VERSION_ENDPOINT_PATHS = 8, /* finds the rivals of an operation's own endpoint */
 	STAGE_VERSION_CACHE_IN_PLACE = 9,
 	STAGE_VERSION_RETRIED_STATUS = 9, /* a status in retryOn concerns only its own call */
+	STAGE_VERSION_REDIRECTS = 9,	  /* fills parameters into the Location of `respond` */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

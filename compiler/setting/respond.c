@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "compiler/setting/value.h"
+#include "gateway/core/http/location.h"
 #include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -119,11 +120,35 @@ static struct contract_example *response_read(struct reader *r, struct place p)
 	return e;
 }
 
+/* Returns whether the redirect uses a parameter of the operation. Warns of the placeholders that
+ * are sent as written. */
+static bool placeholders_check(const struct setting *s, const struct answer_header *location)
+{
+	const struct place p = place_get(s->r, place_get(s->r, s->p, "headers"), location->name);
+	const char *path = location->value + location_origin_length(location->value);
+	bool uses_parameter = false;
+
+	for (struct span name = location_next_placeholder(location->value); name.n > 0;
+		name = location_next_placeholder(name.at + name.n))
+		if (name.at < path)
+			reader_warn(s->r, "NotSupported", p,
+				"%.*s is sent as written, because a caller must not choose the host; move it into the path or the query",
+				(int)name.n, name.at);
+		else if (!location_placeholder_is_known(s->op->template, name))
+			reader_warn(s->r, "NotSupported", p,
+				"%.*s is sent as written, because %.200s has no such parameter; correct the name, or write %%7B and %%7D for literal braces",
+				(int)name.n, name.at, s->op->template);
+		else
+			uses_parameter = true;
+	return uses_parameter;
+}
+
 void respond_read(const struct setting *s)
 {
 	static const char *const known[] = { "status", "headers", "body", NULL };
 	const uintptr_t key = (uintptr_t)s->p.at;
 	struct contract_example *response = map_get(&s->m->shared_values, MAP_KEY(key));
+	const struct answer_header *location;
 
 	/* An empty value makes an exception from an earlier rule. */
 	if (!response && value_is_object(s->r, s->p, known) && json_first(s->p.at)) {
@@ -131,4 +156,7 @@ void respond_read(const struct setting *s)
 		map_set(s->r->a, &s->m->shared_values, MAP_KEY(key), response);
 	}
 	s->op->contract.fixed_response = response;
+	location = response ? location_of_redirect(response) : NULL;
+	s->op->contract.redirect_template =
+		location && placeholders_check(s, location) ? s->op->template : NULL;
 }

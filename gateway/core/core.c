@@ -7,6 +7,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/token_cache.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/subscription.h"
 #include "gateway/core/contract/login.h"
@@ -16,6 +17,7 @@
 #include "gateway/core/forward.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/location.h"
 #include "gateway/core/http/public_path.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
@@ -416,6 +418,8 @@ static void forward(struct decision *d)
 
 	if (v->operation->fixed_response) {
 		example_answer(v->operation->fixed_response, v);
+		location_complete(d->a, &d->route,
+			place_strip_all(d->a, c, KEY_IN_QUERY, d->target.query), v);
 		return;
 	}
 	if (v->operation->n_examples > 0) {

@@ -222,6 +222,8 @@ bool operation_finish(struct loader *l, void *object)
 		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
 	if (op->fixed_response && op->fixed_response->status < 200)
 		return field_bad(l, "respond", "a response with a status of at least 200");
+	if (op->redirect_template && !contract_template_ok(op->redirect_template, l->err))
+		return err_wrap(l->err, "redirectTemplate");
 	if (op->secured && op->identifies_callers)
 		return field_bad(l, "identifyCallers", "an operation that is not secured");
 	if (op->claims.n > 0 && (!op->secured || op->optional))

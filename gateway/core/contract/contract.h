@@ -374,6 +374,9 @@ struct contract_operation {
 	size_t n_key_locations;
 	const struct source_ranges *source_ranges;     /* in addition to the API's; may be NULL */
 	const struct contract_example *fixed_response; /* replaces the backend's; may be NULL */
+	/* The operation's path with its own names of parameters, if its fixed response is a
+	 * redirect that uses any. Otherwise NULL. */
+	const char *redirect_template;
 	/* A rule has replaced the API's Securities, whose deny lists still apply. They are the
 	 * issuers and schemes without is_only_in_rules. */
 	bool has_rule_security;

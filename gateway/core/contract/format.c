@@ -110,6 +110,7 @@ static const struct row operation_rows[] = {
 		INTO(operation_ranges, n_operation_ranges, "set of ranges") },
 	{ "respond", ROW_REFERENCE, ONE(fixed_response),
 		INTO(fixed_responses, n_fixed_responses, "fixed response") },
+	{ "redirectTemplate", ROW_TEXT, ONE(redirect_template) },
 	{ "keyToo", ROW_FLAG, ONE(key_too) },
 	{ "scopes", ROW_TEXT, LIST(scopes, n_scopes, CONTRACT_MAX_SCOPES), REQUIRED,
 		VALID(text_is_scope, "words") },

@@ -8,6 +8,8 @@
 
 #define JSON_BODY "{content: {application/json: {schema: {type: object}}}}"
 #define NO_FAULT "True RuntimeUnknown"
+#define REDIRECT(to) "{'status':308,'headers':{'Location':'" to "'}}"
+#define MOVED "'operations':[{'match':'DELETE /x/{id}','respond':" REDIRECT("/new/{id}") "}]"
 #define CACHE "x-wso2-response-cache: {enabled: true}"
 
 static struct served *served_pinned(struct arena *a, const char *extensions, const char *spec)
@@ -17,7 +19,7 @@ static struct served *served_pinned(struct arena *a, const char *extensions, con
 		"openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\n"
 		"x-wso2-disable-security: true\nx-wso2-production-endpoints: {urls: [\"http://a\"]}\n"
 		"paths: {/x: {get: {responses: {200: " JSON_BODY "}}, put: {requestBody: " JSON_BODY
-		"}}}\n%s\n",
+		"}}, '/x/{id}': {delete: {}}}\n%s\n",
 		extensions);
 
 	served_put(s, "ConfigMap", "doc",
@@ -55,6 +57,12 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 		{ CACHE, "{'imageStageVersion':5}",
 			"settings a malformed request or TRACE can crash a worker;" },
 		{ CACHE, "{'imageStageVersion':8}", NO_FAULT },
+		{ "",
+			"{'imageStageVersion':8,'operations':[{'match':'*','respond':" REDIRECT(
+				"/new") "}]}",
+			NO_FAULT },
+		{ "", "{'imageStageVersion':8," MOVED "}", "the names of parameters" },
+		{ "", "{'imageStageVersion':9," MOVED "}", NO_FAULT },
 		{ CACHE, "{'image':null,'imageStageVersion':null}", "absent" },
 	};
 
