@@ -279,6 +279,12 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 		reference_remedy(r->a, ref));
 }
 
+void model_path_respell_wildcard(char *path)
+{
+	if (path && str_ends(path, "/{*}"))
+		memcpy(strrchr(path, '/'), "/*", sizeof("/*"));
+}
+
 char *model_path_template(struct arena *a, const char *key)
 {
 	/* Publishers add a fragment or a query to describe one operation several times. */
@@ -288,6 +294,7 @@ char *model_path_template(struct arena *a, const char *key)
 	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
 	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
 		template[n - 1] = '\0';
+	model_path_respell_wildcard(template);
 	return template;
 }
 

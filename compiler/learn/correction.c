@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "compiler/learn/locate.h"
+#include "compiler/schema/keyword.h"
 #include "compiler/schema/schema.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/schema/schema.h"
@@ -150,6 +151,15 @@ static void keyword_move(struct arena *a, struct widening *edit, const char *key
 	vec_add(a, &edit->removed, arena_dup(a, keyword));
 }
 
+static void all_of_append(struct arena *a, struct widening *edit, struct json *part)
+{
+	const struct json *earlier = json_get(edit->update, "allOf");
+	struct json *list = earlier ? json_dup(a, earlier) : json_array(a);
+
+	json_add(list, part);
+	json_set(a, edit->update, "allOf", list);
+}
+
 /* Adds the new values' types to `type`. An overlay appends to a list, but has to remove a single
  * type before it can replace it. */
 static void type_widen(struct writer *w, struct widening *edit)
@@ -186,6 +196,13 @@ static void enum_widen(struct arena *a, struct widening *edit)
 {
 	struct json *list = json_array(a);
 
+	/* Beside a wider type, such an enum would no longer apply to the items. */
+	if (schema_enum_is_for_items(edit->schema)) {
+		all_of_append(a, edit,
+			json_format(a, "{'items':{'enum':%j}}", json_get(edit->schema, "enum")));
+		vec_add(a, &edit->removed, arena_dup(a, "enum"));
+		return;
+	}
 	if (edit->values & VALUE_NULL)
 		json_add(list, json_null(a));
 	if (edit->values & VALUES_EMPTY_STRING)
@@ -233,7 +250,7 @@ static void keywords_widen(struct writer *w, struct widening *edit)
 	any = alternatives_add(a, json_format(a, "[%j]", edit->moved), edit->values);
 	/* The existing alternatives must also hold, so the new anyOf goes inside an allOf. */
 	if (has_alternatives)
-		json_set(a, edit->update, "allOf", json_format(a, "[{'anyOf':%j}]", any));
+		all_of_append(a, edit, json_format(a, "{'anyOf':%j}", any));
 	else
 		json_set(a, edit->update, "anyOf", any);
 }

@@ -9,6 +9,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "compiler/schema/keyword.h"
 #include "gateway/schema/value.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -417,6 +418,11 @@ static void keywords_write(
 		return;
 	types_write(e->a, types_named(json_get(s.place.at, "type")), to);
 	required_write(e, s, to);
+	if (schema_enum_is_for_items(s.place.at)) {
+		json_set(e->a, json_sub(e->a, to, "items"), "enum",
+			json_dup(e->a, json_get(to, "enum")));
+		json_remove(to, "enum");
+	}
 	if (e->is_response)
 		return;
 	items_ensure(e->a, to);

@@ -236,6 +236,9 @@ enum method model_method_of(const struct reader *r, const char *key);
 /* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
 char *model_path_decode(struct arena *a, const char *text);
 
+/* Rewrites a last segment "{*}", which is how Fastify describes a wildcard, to "*". */
+void model_path_respell_wildcard(char *path);
+
 /* The template that a key of `paths` stands for. NULL: as for model_path_decode. */
 char *model_path_template(struct arena *a, const char *key);
 

@@ -216,6 +216,23 @@ struct json *keyword_enum(struct keyword_reader *k, struct place p)
 	return list;
 }
 
+bool schema_enum_is_for_items(const struct json *schema)
+{
+	const struct json *type = json_get(schema, "type");
+	const size_t n_types = json_has_str(type, "null") ? 2 : 1;
+	bool has_value = false;
+
+	if (!str_eq(json_str(type), "array") &&
+		!(json_has_str(type, "array") && json_len(type) == n_types))
+		return false;
+	json_foreach (v, json_get(schema, "enum")) {
+		if (json_is_array(v) || json_is_object(v))
+			return false;
+		has_value |= !json_is_null(v);
+	}
+	return has_value && json_is_array(json_get(schema, "enum"));
+}
+
 struct json *keyword_const(struct keyword_reader *k, struct place p)
 {
 	struct json *list = json_array(k->a);

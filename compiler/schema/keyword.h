@@ -32,6 +32,10 @@ struct json *keyword_enum(struct keyword_reader *k, struct place p); /* a list o
 struct json *keyword_const(struct keyword_reader *k, struct place p);
 struct json *keyword_recursive_ref(struct keyword_reader *k, struct place p);
 
+/* Returns whether an array's schema has an enum of scalars. No array can match that, so it applies
+ * to the items, as generators such as Flask-RESTX intend. */
+bool schema_enum_is_for_items(const struct json *schema);
+
 /* Returns whether the text is a valid regular expression, and reports it at p if it is not. */
 bool keyword_pattern_is_valid(struct keyword_reader *k, struct place p, const char *text);
 

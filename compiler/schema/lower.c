@@ -414,6 +414,17 @@ static void keyword_lower(struct lowering *l, struct located s, const struct key
 		keyword_put(l->k.a, o, name, value);
 }
 
+/* Moves the compiled enum of an array to its items. */
+static void enum_move_to_items(struct arena *a, struct json *o)
+{
+	const struct json *values = json_get(o, "enumJson");
+
+	if (!values)
+		return;
+	keyword_put(a, o, "items", json_format(a, "{'enumJson':%j}", values));
+	json_remove(o, "enumJson");
+}
+
 /* Recognises a file in the notations of Swagger 2, OpenAPI 3.0 and OpenAPI 3.1. */
 static bool schema_describes_file(const struct json *s)
 {
@@ -451,6 +462,8 @@ struct json *schema_lower(struct lowering *l, struct located s)
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
 		if (present[i])
 			keyword_lower(l, s, &keywords[i], present[i], o);
+	if (schema_enum_is_for_items(s.place.at))
+		enum_move_to_items(l->k.a, o);
 	if (!has_only_ref && schema_describes_file(s.place.at))
 		json_set_bool(l->k.a, o, "file", true);
 	return o;

@@ -31,6 +31,7 @@ char *rule_route_shape(struct arena *a, const char *text)
 		return NULL;
 	if (path[1] && str_ends(path, "/"))
 		path[strlen(path) - 1] = '\0';
+	model_path_respell_wildcard(path);
 	return arena_printf(a, "%.*s %s", (int)n, text, contract_template_shape(a, path));
 }
 

@@ -6,7 +6,7 @@ import urllib.parse
 import pytest
 
 from support.calls import OPEN
-from support.learning import send, served
+from support.learning import learn, send, served
 from support.mcp_tools import MCP, failure, rpc, serve, use
 
 TEXT, INTEGER = {"type": "string"}, {"type": "integer"}
@@ -47,6 +47,53 @@ def generators_defaults_are_served(world, _):
                              ({"type": "kitten"}, 200), ({"type": "kitten", "lives": "x"}, 400)]:
             assert send(gateway.http, "POST", "/zoo/v1/pets", body)[0] == status, body
     assert '"api":"zoo-v1"' in (folder / "access.log").read_text()
+
+
+@pytest.mark.story
+def fastifys_wildcard_takes_any_rest(world, _):
+    folder = world.folder / "fastify"
+    folder.mkdir()
+    wildcard = {"get": {"parameters": [{"name": "*", "in": "path", "required": True, "schema": TEXT}]}}
+    (folder / "openapi.json").write_text(json.dumps({
+        "openapi": "3.0.3", "info": {"title": "f", "version": "1"}, "paths": {"/files/{*}": wildcard, "/{*}": wildcard}}))
+    spec = {"basePath": "/f", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}], "operations": [{"match": "GET /files/{*}", "open": True}]}
+    with served(world, folder, spec, "enforce", []) as gateway:
+        for path, status in {"/files/": 200, "/files/a.txt": 200, "/files/docs/a.txt": 200, "/other/a.txt": 401}.items():
+            assert send(gateway.http, "GET", "/f" + path)[0] == status, path
+
+
+@pytest.mark.story(variants=[("{name} in Swagger 2", {"swagger": "2.0"}), ("{name} in OpenAPI 3.1", {"openapi": "3.1.0"})])
+def an_enum_beside_items_applies_to_them_even_after_learning(world, _, version):
+    colours, sizes = {"type": "array", "items": TEXT, "enum": ["red", "blue"]}, {"type": "array", "items": INTEGER, "enum": [1, 2]}
+    body = {"type": "object", "properties": {"colours": colours, "pair": {"type": "array", "enum": [[1, 2]]}}}
+    if "swagger" in version:
+        post = {"parameters": [{"name": "c", "in": "query", "collectionFormat": "multi"} | colours,
+                               {"name": "s", "in": "query", "collectionFormat": "multi"} | sizes, {"name": "body", "in": "body", "schema": body}]}
+    else:
+        post = {"parameters": [{"name": "c", "in": "query", "schema": colours}, {"name": "s", "in": "query", "schema": sizes}], "requestBody": content(body)}
+    folder = world.folder / ("enum-" + "".join(version))
+    folder.mkdir()
+    (folder / "openapi.json").write_text(json.dumps(version | {"info": {"title": "e", "version": "1"}, "x-wso2-disable-security": True, "paths": {"/x": {"post": post}}}))
+    spec = {"basePath": "/e", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}]}
+    rows = [("?c=red", {}, 200), ("?c=red&c=blue&s=2", {}, 200), ("?c=pink", {}, 400), ("?c=red&c=pink", {}, 400), ("?s=3", {}, 400),
+            ("", {"colours": ["blue"], "pair": [1, 2]}, 200), ("", {"colours": ["pink"]}, 400), ("", {"pair": [1]}, 400)]
+    for overlays, status_of_null in ([], 400), (["learned"], 200):
+        with served(world, folder, spec, "enforce", overlays) as gateway:
+            for query, sent, status in rows + [("", {"colours": None}, status_of_null)]:
+                assert send(gateway.http, "POST", "/e/x" + query, sent)[0] == status, (overlays, query, sent)
+        if not overlays:
+            with served(world, folder, spec, "report", []) as gateway:
+                for query, sent, _ in rows + [("", {"colours": None}, 200)]:
+                    send(gateway.http, "POST", "/e/x" + query, sent)
+            learn(world, folder, "learned")
+
+
+@pytest.mark.story
+def a_tool_offers_the_enum_of_a_list_for_its_items(world, _):
+    colours = {"name": "c", "in": "query", "schema": {"type": "array", "items": TEXT, "enum": ["red", "blue"]}}
+    gateway, [tool] = tools_serve(world, {"requests": "enforce"}, paths={"/x": {"get": {"operationId": "x", "parameters": [colours]}}})
+    assert tool["inputSchema"]["properties"]["c"] == {"type": "array", "items": TEXT | {"enum": ["red", "blue"]}}
+    return gateway
 
 
 def field_make(rng, name, place):
