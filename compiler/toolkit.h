@@ -275,6 +275,7 @@ struct toolkit_scan {
 	struct toolkit_names rule_scopes;  /* those that the setting `scopes` requires */
 	bool forwards_token;		   /* forwardToken applies to any document */
 	size_t n_with_cost;		   /* documents to which the setting `cost` applies */
+	uint32_t longest_timeout_ms;	   /* of all operations; 0 if none sets a timeout */
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */

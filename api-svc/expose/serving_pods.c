@@ -22,11 +22,13 @@ static bool proxy_is_trusted(const struct conf *c, enum operator_mode mode, cons
 	return routes_trusted_proxies(c, mode) > 0;
 }
 
-static struct api gateway_spec(const struct inputs *in, const char *gateway)
+struct api serving_pods_spec(const struct inputs *in, const char *gateway)
 {
 	struct findings ignored;
 	struct api spec;
 
+	if (!gateway)
+		return in->api;
 	findings_init(&ignored, in->arena);
 	shared_gateway_decode(in->arena, world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway),
 		&spec, &ignored);
@@ -35,7 +37,7 @@ static struct api gateway_spec(const struct inputs *in, const char *gateway)
 
 struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway)
 {
-	const struct api spec = gateway ? gateway_spec(in, gateway) : in->api;
+	const struct api spec = serving_pods_spec(in, gateway);
 	/* A member's spec.httpRoute does not change the mode of shared pods. */
 	const enum operator_mode mode = gateway ? in->configured_mode : in->conf.mode;
 

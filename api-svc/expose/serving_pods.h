@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "lib/api/api.h"
+
 struct inputs;
 struct needs;
 
@@ -20,6 +22,9 @@ struct serving_pods {
 #define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
 
 void serving_pods_need(const struct inputs *in, struct needs *n);
+
+/* Returns the spec of a SharedGateway, or the API's own if `gateway` is NULL. */
+struct api serving_pods_spec(const struct inputs *in, const char *gateway);
 
 /* Describes the pods of a SharedGateway, or the API's own pods if `gateway` is NULL. A missing
  * SharedGateway has the default fields. */

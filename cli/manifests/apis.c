@@ -5,10 +5,12 @@
 
 #include <string.h>
 
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/stage_version.h"
+#include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/variables.h"
 #include "api-svc/portal/scopes.h"
 #include "api-svc/validate/member.h"
@@ -28,6 +30,10 @@
 
 /* A fixed seed is safe here, because no key derived from it leaves the process. */
 #define KEY_SEED "0000000000000000000000000000000000000000000000000000000000000000"
+
+enum {
+	DEFAULT_TIMEOUT_S = 60,
+};
 
 /* The state of checking one API. */
 struct api_checker {
@@ -236,6 +242,26 @@ static void note_add(struct api_checker *k, const char *text)
 			true);
 }
 
+/* Notes a timeout that allows calls which a rollout would cut off. The default timeout does too,
+ * but only a longer one shows that such calls are expected. */
+static void drain_check(struct api_checker *k)
+{
+	const char *gateway = k->in.api.shared_gateway;
+	const uint32_t timeout_ms = k->in.scan.longest_timeout_ms;
+	struct inputs pods = k->in;
+	int drain_s;
+
+	pods.api = serving_pods_spec(&k->in, gateway);
+	drain_s = shutdown_of(&pods).drain_s;
+	if (timeout_ms > DEFAULT_TIMEOUT_S * 1000 && timeout_ms > (uint32_t)drain_s * 1000)
+		vec_add(k->r.a, &k->r.diagnostics->notes,
+			arena_printf(k->r.a,
+				"note: %s: a timeout is %g seconds, but a rollout ends open calls after %d; to let them finish, raise spec.drainSeconds%s",
+				k->place.path, timeout_ms / 1000.0, drain_s,
+				gateway ? arena_printf(k->r.a, " of SharedGateway \"%s\"", gateway)
+					: ""));
+}
+
 static bool controller_config_is_given(const struct inputs *in)
 {
 	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns,
@@ -348,6 +374,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	diagnostics_add(&k.r, &k.in.diagnostics, false);
 	findings_check(&k);
 	member_paths_check(&k, member_paths);
+	drain_check(&k);
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
 			"its settings are not checked; save the service's document beside the manifest");

@@ -56,9 +56,19 @@ static void add_names(struct arena *a, const struct model_security *list, struct
 	}
 }
 
+static uint32_t operation_timeout_ms(const struct model_operation *op)
+{
+	if (op->contract.fixed_response || !op->production)
+		return 0;
+	return op->contract.timeout_ms > 0 ? op->contract.timeout_ms
+					   : op->production->contract.timeout_ms;
+}
+
 static void add_operation(struct arena *a, const struct model *m, const struct model_operation *op,
 	struct found *f, struct toolkit_scan *ret)
 {
+	if (operation_timeout_ms(op) > ret->longest_timeout_ms)
+		ret->longest_timeout_ms = operation_timeout_ms(op);
 	if (op->tier.name && !str_eq(op->tier.name, "Unlimited"))
 		add(a, &f->tiers, op->tier.name);
 	if (!model_checks_credentials(op))

@@ -295,6 +295,22 @@ test_check_reads_the_fields_of_an_api() {
 	fails_with 1 'api/api.yaml: spec.sourceRanges.allow[0]: ' toolkit check api
 }
 
+test_check_notes_a_timeout_that_outlasts_a_rollout() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	notes() { # FIELDS
+		generated api "s/^  basePath.*/&\n  $1/"
+		toolkit check api --strict 2>"$TMP/notes" >&2
+		sed -n 's/.*a timeout is //p' "$TMP/notes"
+	}
+	expect '' notes 'timeoutSeconds: 60'
+	expect '120 seconds, but a rollout ends open calls after 20; to let them finish, raise spec.drainSeconds' notes 'timeoutSeconds: 120'
+	expect '' notes 'timeoutSeconds: 120\n  drainSeconds: 120'
+	notes 'timeoutSeconds: 120\n  sharedGateway: edge' | grep 'of SharedGateway "edge"'
+	echo '{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: edge}, spec: {drainSeconds: 120}}' >api/edge.yaml
+	toolkit check api --strict 2>"$TMP/notes"
+	fails grep 'a timeout is' "$TMP/notes"
+}
+
 test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {
 	local program
 	cd "$(mktemp -d -p "$TMP")" || return
