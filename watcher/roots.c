@@ -100,6 +100,7 @@ static void read_labels(struct index *ix, struct labels *labels, const struct js
 
 void roots_update(struct index *ix, struct node *n, const struct json *object)
 {
+	const int64_t observed = json_get_int(json_get(object, "status"), "observedGeneration", 0);
 	struct root *r = graph_root(ix, n);
 	char uid[UID_SIZE];
 
@@ -118,7 +119,11 @@ void roots_update(struct index *ix, struct node *n, const struct json *object)
 		r->trace[0] = r->trace[1] = 0;
 	}
 	r->generation = meta_generation(object);
-	r->observed = json_get_int(json_get(object, "status"), "observedGeneration", 0);
+	/* A restore removes observedGeneration to ask for another reconcile of the same generation.
+	 */
+	if (observed < r->observed)
+		r->told_generation = 0;
+	r->observed = observed;
 	if (n->kind == KIND_TARGET_ENDPOINT ||
 		json_path(object, "status", STATUS_OBSERVED_LABELS, NULL))
 		read_labels(ix, &r->labels, object);

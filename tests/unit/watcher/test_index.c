@@ -57,6 +57,21 @@ static void our_own_status_writes_wake_nobody(void **state)
 	is_quiet(s);
 }
 
+static void a_status_that_loses_its_observed_generation_is_woken_again(void **state)
+{
+	SCENE;
+
+	lists_end(s);
+	puts_api(s, &(struct api){ .generation = 1, .not_ready = true });
+	wakes(s, "generation 1");
+	puts_api(s, &(struct api){ .generation = 1, .observed = 1 });
+	is_quiet(s);
+	puts_api(s, &(struct api){ .generation = 1 });
+	wakes(s, "generation 1");
+	puts_api(s, &(struct api){ .generation = 1 });
+	is_quiet(s);
+}
+
 static void each_generation_is_woken_and_has_a_trace_of_its_own(void **state)
 {
 	SCENE;
@@ -502,6 +517,7 @@ int main(void)
 		IN_A_SCENE(nothing_is_told_before_every_kind_was_listed),
 		IN_A_SCENE(a_new_object_is_woken_once),
 		IN_A_SCENE(our_own_status_writes_wake_nobody),
+		IN_A_SCENE(a_status_that_loses_its_observed_generation_is_woken_again),
 		IN_A_SCENE(each_generation_is_woken_and_has_a_trace_of_its_own),
 		IN_A_SCENE(a_trace_lasts_until_ready),
 		IN_A_SCENE(a_deleted_object_is_told_and_forgotten),
