@@ -54,6 +54,16 @@ def orphan:
 	| if .apiVersion == "v1" and .kind == "Service" and .spec.clusterIP != "None"
 	then del(.spec | .clusterIP, .clusterIPs, .healthCheckNodePort, .ports[].nodePort) else . end;
 
+# Returns a line about the address that a saved Service's load balancer had, according to the status of its owner.
+def former_address_line($owners):
+	select(.kind == "Service" and .spec.type == "LoadBalancer") | .metadata as {$name, $namespace, $ownerReferences}
+	| $owners[] | select(.metadata.uid == $ownerReferences[0].uid) | .status.children[]?
+	| select(.kind == "Service" and .name == $name).state // empty | select(. != "") | split(",") as [$address]
+	| "Service \($namespace)/\($name) had the address \(.), and may get another; update your DNS records"
+	+ if $address | test("^[0-9.]+$|:")
+	then ", or ask for it again: kubectl patch service \($name) -n \($namespace) -p '\({spec: {loadBalancerIP: $address}})'"
+	else ", because a load balancer's host name cannot be requested" end;
+
 # ---- field managers ----
 
 def is_by_restore: .manager == "apim-restore";

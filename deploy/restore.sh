@@ -173,6 +173,7 @@ claims_choose() { # [NAMESPACE...]
 generated_restore() {
 	query 'generated_for($owners; $lost) | select($is_missing_only and has_credentials | not)' --argjson is_missing_only "$is_missing_only" \
 		--slurpfile owners "$tmp/lost-owners" --slurpfile lost "$tmp/lost-claims" "$tmp/backup" >"$tmp/generated"
+	compare generated 'select(.live | not).saved' | query 'former_address_line($owners)' -r --slurpfile owners "$tmp/lost-owners"
 	write generated 'select(.live | not) | .saved | manifest | orphan' create || is_complete=false
 	write generated 'select(.live | is_unfinished) | with_managers' replace
 }

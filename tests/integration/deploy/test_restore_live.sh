@@ -128,6 +128,24 @@ test_9_missing_brings_back_no_record_of_a_portal_that_has_data() {
 	portal_objects | diff "$TMP/all" -
 }
 
+test_9b_the_former_address_of_a_load_balancer_is_printed_with_its_remedy() {
+	local name
+	for name in ip dns; do
+		custom API "namespace: shop, name: $name" 'definition: {configmapName: orders}' | k create -f -
+		k create -f - <<<"{apiVersion: v1, kind: Service, spec: {type: LoadBalancer, ports: [port: 9095]}, metadata: {namespace: shop, name: $name,
+			labels: {app.kubernetes.io/managed-by: api-svc, apim.wso2.com/owner: $name},
+			ownerReferences: [{apiVersion: wso2.com/v1alpha1, kind: API, name: $name, uid: $(k get api "$name" -n shop -o 'jsonpath={.metadata.uid}')}]}}"
+	done
+	k patch api ip -n shop --subresource=status --type=merge -p 'status: {children: [{kind: Service, name: ip, state: 203.0.113.7}]}'
+	k patch api dns -n shop --subresource=status --type=merge -p 'status: {children: [{kind: Service, name: dns, state: lb.example}]}'
+	deploy/backup.sh "$backup"
+	k delete -n shop {api,service}/{ip,dns}
+	restore --missing shop
+	grep 'Service shop/dns had the address lb.example, .* host name cannot be requested' "$TMP/said"
+	eval "$(sed -n 's/^Service shop.ip had the address 203.0.113.7, .* again: //p' "$TMP/said")"
+	expect 203.0.113.7 k get service ip -n shop -o 'jsonpath={.spec.loadBalancerIP}'
+}
+
 set_up() {
 	k create -f deploy/crds
 	k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
