@@ -56,9 +56,10 @@ def fastifys_wildcard_takes_any_rest(world, _):
     wildcard = {"get": {"parameters": [{"name": "*", "in": "path", "required": True, "schema": TEXT}]}}
     (folder / "openapi.json").write_text(json.dumps({
         "openapi": "3.0.3", "info": {"title": "f", "version": "1"}, "paths": {"/files/{*}": wildcard, "/{*}": wildcard}}))
-    spec = {"basePath": "/f", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}], "operations": [{"match": "GET /files/{*}", "open": True}]}
+    spec = {"basePath": "/f", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}],
+            "operations": [{"match": "*", "open": True}, {"match": "GET /{*}", "respond": {"status": 410}}]}
     with served(world, folder, spec, "enforce", []) as gateway:
-        for path, status in {"/files/": 200, "/files/a.txt": 200, "/files/docs/a.txt": 200, "/other/a.txt": 401}.items():
+        for path, status in {"/files/": 200, "/files/a.txt": 200, "/files/docs/a.txt": 200, "/other/a.txt": 410}.items():
             assert send(gateway.http, "GET", "/f" + path)[0] == status, path
 
 

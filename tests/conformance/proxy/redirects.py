@@ -39,7 +39,7 @@ def a_redirect_gets_the_parameters_and_the_query(world, _, protocol):
 @pytest.mark.story
 def no_text_of_a_caller_changes_the_host_of_a_redirect(world, _):
     targets = ["/{*}", "{*}", "/{*}/evil.test", "{*}/evil.test", "/{*}\\evil.test", "?to={*}", "https://shop.test{*}", "https://shop.test/{*}", "//shop.test/{*}"]
-    gateway = redirecting(world, {f"/{i}/*": to for i, to in enumerate(targets)}, encodedSlashes=True, mergeSlashes=True)
+    gateway = redirecting(world, {f"/{i}/*": to for i, to in enumerate(targets)}, encodedSlashes=True, mergeSlashes=True, rateLimits=[])
     pieces = ["", "/", "//", "%2f", "%5c", "%0d%0aX-Evil:1", "%09", "%20", "@", ":", "https:", "evil.test", ".", "?", "%23", "%3f", '"', "{*}", "%25"]
     chance, n_redirects = random.Random(1), 0
     for _ in range(1500):

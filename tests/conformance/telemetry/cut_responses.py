@@ -56,11 +56,11 @@ def every_call_that_a_stopping_gateway_ends_is_logged_as_such(world, _, stop_sig
             calls.enter_context(calling(gateway, protocol, "/a/waiting", script(status=None, end="stalled")))
             calls.enter_context(calling(gateway, protocol, "/held/x", script("{", end="stalled")))
         wait("the calls at the backend", lambda: len(backend.paths) == 4)
-        for stream in open_all(gateway, "/s/x", streams):
+        for stream in open_all(gateway, "/s/stream", streams):
             calls.enter_context(stream.socket)
         gateway.stop(stop_signal)
     before, during = "gateway stopped before the response", "gateway stopped during the response"
     assert sorted((line["path"], line["status"], line.get("reason")) for line in gateway.log()) == [
         ("/a/upload", 503, before), *[("/a/waiting", 503, before)] * 2, *[("/held/x", 503, before)] * 2,
-        ("/s/x", 101, during), ("/s/x", 200, during), ("/s/x", 503, during)]
+        ("/s/stream", 101, during), ("/s/stream", 200, during), ("/s/stream", 503, during)]
     return gateway

@@ -19,7 +19,7 @@ static struct served *served_pinned(struct arena *a, const char *extensions, con
 		"openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\n"
 		"x-wso2-disable-security: true\nx-wso2-production-endpoints: {urls: [\"http://a\"]}\n"
 		"paths: {/x: {get: {responses: {200: " JSON_BODY "}}, put: {requestBody: " JSON_BODY
-		"}}, '/x/{id}': {delete: {}}}\n%s\n",
+		"}}, \"/x/{id}\": {delete: {}}}\n%s\n",
 		extensions);
 
 	served_put(s, "ConfigMap", "doc",
