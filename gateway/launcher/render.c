@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/setting.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -172,6 +173,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "HTTPS_SERVER", arena_printf(a, API_SERVER, https, cached_location) },
 		{ "HTTP_SERVER",
 			s->https_only ? "" : arena_printf(a, API_SERVER, http, cached_location) },
+		{ "IDLE_SECONDS", number_text(a, setting_idle_seconds(s->trusted_proxies)) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
 		{ "MEMORY_LIMIT_FILE", path_text(a, around->memory_limit_file) },

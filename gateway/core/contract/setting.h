@@ -46,6 +46,14 @@ bool setting_read_text(
 bool setting_read_number(
 	const char *variable, const char *text, unsigned int *ret, struct err *err) MUST_CHECK;
 
+/* Returns how long a gateway keeps a client's idle connection. Google's load balancer, which counts
+ * as two proxies, reuses one for 600 seconds, and fails the call if the gateway has just closed it.
+ */
+static inline unsigned int setting_idle_seconds(unsigned int trusted_proxies)
+{
+	return trusted_proxies >= 2 ? 620 : 120;
+}
+
 /* Returns whether the variable seems meant to set the URL of a backend, even if its case is
  * wrong. */
 bool setting_looks_like_endpoint(const char *name);

@@ -69,6 +69,15 @@ static void https_only_leaves_out_the_plain_listener(void **state)
 	contains("listen 9095 ssl");
 }
 
+static void idle_connections_outlast_those_of_googles_load_balancer(void **state)
+{
+	(void)state;
+	settings.trusted_proxies = 1;
+	contains("keepalive_timeout 120s;");
+	settings.trusted_proxies = 2;
+	contains("keepalive_timeout 620s;");
+}
+
 static void connections_follow_the_memory_limit_and_the_descriptors(void **state)
 {
 	(void)state;
@@ -269,6 +278,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			the_path_of_a_cgroup_stays_one_argument, set_up, tear_down),
 		TEST(https_only_leaves_out_the_plain_listener),
+		TEST(idle_connections_outlast_those_of_googles_load_balancer),
 		TEST(connections_follow_the_memory_limit_and_the_descriptors),
 		TEST(every_place_of_the_template_is_filled),
 		TEST(a_key_manager_has_a_listener_of_its_own),
