@@ -1,7 +1,9 @@
 #include "api-svc/expose/expose.h"
 
+#include "api-svc/expose/alb.h"
 #include "api-svc/expose/claim_records.h"
 #include "api-svc/expose/claims.h"
+#include "api-svc/expose/ingress.h"
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/expose/reach.h"
 #include "api-svc/expose/route_kinds.h"
@@ -129,14 +131,18 @@ static bool is_former_host(
 	return false;
 }
 
-/* An OpenShift Route has one base path, so a former path is an object of its own. */
+/* An OpenShift Route has one base path, and an Ingress for AWS those of one depth. A former path
+ * can therefore be an object of its own. */
 static bool is_former_path(const struct inputs *in, const struct json *live)
 {
 	const struct route former = routes_read(in->arena, live);
 	const struct route_kind *k = route_kind_find(former.kind);
+	const bool is_part = former.kind == KIND_INGRESS
+				     ? alb_is_used(in) && str_eq(former.host, ingress_host(in))
+				     : k->has_one_path && str_eq(former.host, k->common_host(in));
 
-	return k->has_one_path && k->is_wanted(in) && str_eq(former.host, k->common_host(in)) &&
-	       is_allowed(in, &former) && !claims_conflict_check(in, &former).type;
+	return is_part && k->is_wanted(in) && is_allowed(in, &former) &&
+	       !claims_conflict_check(in, &former).type;
 }
 
 /* The route with the paths that its live object has claimed, as far as they are still allowed. */

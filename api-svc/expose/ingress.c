@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/expose/alb.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/api/derived_name.h"
 #include "lib/base/arena.h"
@@ -31,8 +32,7 @@ bool ingress_calls_https(const struct inputs *in)
 
 bool ingress_may_copy_probe(const struct inputs *in)
 {
-	const char *class =
-		json_get_str(in->conf.ingress.annotations, "kubernetes.io/ingress.class");
+	const char *class = in->conf.ingress.class;
 
 	return !class || str_starts(class, "gce") || str_starts(class, "azure");
 }
@@ -58,6 +58,11 @@ const char *ingress_common_host(const struct inputs *in)
 	return in->conf.ingress.host;
 }
 
+const char *ingress_host(const struct inputs *in)
+{
+	return in->api.ingress_hostname ? in->api.ingress_hostname : in->conf.ingress.host;
+}
+
 static struct json *path_make(const struct inputs *in, const char *path, const char *type)
 {
 	return json_format(in->arena,
@@ -80,9 +85,10 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 {
 	struct arena *a = in->arena;
 	const struct conf_ingress *c = &in->conf.ingress;
-	const char *host = in->api.ingress_hostname ? in->api.ingress_hostname : c->host;
-	const char *name = name_fit(
-		a, arena_printf(a, "%s-%s", c->resource, in->name), "", SUBDOMAIN_MAX_CHARS);
+	const char *host = ingress_host(in);
+	const char *name = name_fit(a,
+		arena_printf(a, "%s%s-%s", c->resource, alb_name_part(in, paths[0]), in->name), "",
+		SUBDOMAIN_MAX_CHARS);
 	const char *port = ingress_calls_https(in) ? "https" : "http";
 	struct json *list = json_array(a);
 	struct json *body;
@@ -94,6 +100,8 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
 		"'spec':{'rules':[{'host':%s,'http':{'paths':%j}}]}}",
 		name, arena_printf(a, "%.63s", in->name), c->annotations, host, list);
+	json_set_str(a, json_sub(a, body, "spec"), "ingressClassName", c->class_name);
+	alb_order_set(in, paths, n, body);
 	/* If httpsOnly has closed the configured http port, the Ingress uses the https port
 	 * instead, and ingress-nginx must be told to use TLS there. */
 	if (!str_eq(port, c->port))

@@ -19,6 +19,7 @@ bool ingress_may_copy_probe(const struct inputs *in);
 
 bool ingress_ends_tls(const struct inputs *in);
 const char *ingress_common_host(const struct inputs *in);
+const char *ingress_host(const struct inputs *in);
 struct route ingress_make(const struct inputs *in, const char *const *paths, size_t n);
 const char *ingress_port(const struct json *object);
 void ingress_need(const struct inputs *in, struct needs *n);

@@ -41,6 +41,37 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			proxy);
 }
 
+static const char *owner_of_pods(const struct inputs *in)
+{
+	return in->api.shared_gateway ? " of the SharedGateway" : "";
+}
+
+/* Returns how to make the gateway trust the proxy of its route. */
+static const char *trust_remedy(const struct inputs *in)
+{
+	const struct serving_pods pods = serving_pods(in);
+
+	if (pods.has_load_balancer && pods.has_default_proxies)
+		return arena_printf(in->arena,
+			"set spec.service.type%s to ClusterIP, which removes the load balancer and trusts the proxy",
+			owner_of_pods(in));
+	return "ask the operator's administrator to set trustedProxies in ConfigMap controller-config";
+}
+
+/* Returns how to keep callers from passing for a trusted proxy. */
+static const char *forgery_remedy(const struct inputs *in, enum kind kind)
+{
+	if (kind != KIND_NONE)
+		return arena_printf(in->arena,
+			"set spec.service.type%s to ClusterIP, which removes the load balancer",
+			owner_of_pods(in));
+	return arena_printf(in->arena,
+		"set " PROXIES_VARIABLE " to 0 in spec.environmentVariables%s%s", owner_of_pods(in),
+		serving_pods(in).has_load_balancer
+			? ", or spec.service.type to ClusterIP if a proxy in the cluster forwards all calls"
+			: "");
+}
+
 /* Warns of rate limits that depend on the client's address. Unless the gateway trusts the proxy,
  * all calls through the route appear to come from the proxy. */
 static void limits_check(struct inputs *in, enum kind kind)
@@ -52,10 +83,9 @@ static void limits_check(struct inputs *in, enum kind kind)
 			if (limit->address_first || limit->per == POLICY_PER_ADDRESS)
 				finding_add(&in->findings, FINDING_ADJUSTED,
 					arena_printf(in->arena, "RateLimiting \"%s\"", limit->name),
-					"its %s sees the proxy's address for calls through the %s; ask the "
-					"operator's administrator to set trustedProxies in ConfigMap controller-config",
+					"its %s sees the proxy's address for calls through the %s; %s",
 					limit->address_first ? "ipCondition" : "per.address",
-					kind_info(kind)->kind);
+					kind_info(kind)->kind, trust_remedy(in));
 }
 
 /* Returns a warning if the client address that the gateway sees may be wrong or forged, or else
@@ -78,14 +108,12 @@ static const char *client_address_warning(const struct inputs *in, enum kind kin
 		(pods.has_load_balancer || (kind == KIND_NONE && pods.has_default_proxies)))
 		return arena_printf(in->arena,
 			"callers reach the gateway's Service without a proxy, and can forge their address in "
-			"X-Forwarded-For; set " PROXIES_VARIABLE
-			" to 0 in spec.environmentVariables%s",
-			in->api.shared_gateway ? " of the SharedGateway" : "");
+			"X-Forwarded-For; %s",
+			forgery_remedy(in, kind));
 	if (!pods.trusts_proxy && kind != KIND_NONE)
 		return arena_printf(in->arena,
-			"the gateway sees the proxy's address for calls through the %s; ask the operator's "
-			"administrator to set trustedProxies in ConfigMap controller-config",
-			kind_info(kind)->kind);
+			"the gateway sees the proxy's address for calls through the %s; %s",
+			kind_info(kind)->kind, trust_remedy(in));
 	if (pods.has_load_balancer && !in->conf.keep_client_address)
 		return "the gateway may see a node's address instead of the caller's; ask the operator's "
 		       "administrator to set preserveClientAddress in ConfigMap controller-config";
@@ -117,7 +145,7 @@ static void ranges_check(struct inputs *in, enum kind kind, const struct contrac
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 			"sourceRanges: the pods of SharedGateway \"%s\" trust no proxy, so they would check the proxy's "
 			"address for calls through the %s; remove spec.sharedGateway, or use a SharedGateway that "
-			"is reachable only through the proxy and trusts it",
+			"is reachable only through the proxy and trusts it, as with spec.service.type ClusterIP",
 			in->api.shared_gateway, kind_info(kind)->kind);
 	else if (client_address_warning(in, kind))
 		finding_add(&in->findings, FINDING_ADJUSTED, "sourceRanges", "%s",

@@ -1,5 +1,6 @@
 #include "api-svc/expose/route_kinds.h"
 
+#include "api-svc/expose/alb.h"
 #include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/httproute.h"
 #include "api-svc/expose/ingress.h"
@@ -60,6 +61,7 @@ const struct route_kind route_kinds[] = {
 		.calls_http = ingress_calls_http,
 		.ends_tls = ingress_ends_tls,
 		.common_host = ingress_common_host,
+		.paths_share_object = alb_paths_share_ingress,
 		.make = ingress_make,
 		.read = route_read,
 		.port = ingress_port,

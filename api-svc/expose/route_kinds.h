@@ -21,6 +21,8 @@ struct route_kind {
 	bool (*calls_http)(const struct inputs *in); /* rather than the gateway's https port */
 	bool (*ends_tls)(const struct inputs *in);
 	const char *(*common_host)(const struct inputs *in); /* the host that all APIs share */
+	/* Returns whether one object may have both base paths. If it is NULL, all may. */
+	bool (*paths_share_object)(const struct inputs *in, const char *x, const char *y);
 	struct route (*make)(const struct inputs *in, const char *const *paths, size_t n);
 
 	/* These functions read an existing object. */

@@ -109,11 +109,31 @@ static void add(const struct inputs *in, struct vec *ret, struct route route)
 	vec_add(in->arena, ret, r);
 }
 
+/* Adds the object that has paths[first], unless an earlier path has already led to it. */
+static void group_add_route(const struct inputs *in, const struct route_kind *k,
+	const char *const *paths, size_t n, size_t first, struct vec *ret)
+{
+	const char **group;
+	size_t n_group = 0;
+
+	for (size_t i = 0; i < first; i++)
+		if (k->paths_share_object(in, paths[i], paths[first]))
+			return;
+	group = arena_alloc(in->arena, n * sizeof(*group));
+	for (size_t i = first; i < n; i++)
+		if (k->paths_share_object(in, paths[i], paths[first]))
+			group[n_group++] = paths[i];
+	add(in, ret, k->make(in, group, n_group));
+}
+
 /* Passing TLS through, a router sees no path, so one object is enough. */
 static void kind_add_routes(const struct inputs *in, const struct route_kind *k,
 	const char *const *paths, size_t n, struct vec *ret)
 {
-	if (!k->has_one_path || !k->ends_tls(in))
+	if (k->paths_share_object)
+		for (size_t i = 0; i < n; i++)
+			group_add_route(in, k, paths, n, i, ret);
+	else if (!k->has_one_path || !k->ends_tls(in))
 		add(in, ret, k->make(in, paths, n));
 	else
 		for (size_t i = 0; i < n; i++)

@@ -3,7 +3,11 @@
 #include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
+#include "gateway/core/contract/setting.h"
+#include "lib/api/gateway_pod.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/plan/world.h"
 
 /* The SharedGateway is not a dependency, because each update of its status would then reconcile all
@@ -12,14 +16,40 @@ void serving_pods_need(const struct inputs *in, struct needs *n)
 {
 	need_child(n, KIND_SHARED_GATEWAY, in->ns, in->api.shared_gateway);
 	need_child(n, KIND_SHARED_GATEWAY, in->ns, in->gateways.routed);
+	vec_foreach (const char *, former, &in->gateways.shared)
+		need_child(n, KIND_SHARED_GATEWAY, in->ns, former);
 }
 
-static bool proxy_is_trusted(const struct conf *c, enum operator_mode mode, const struct api *spec)
+/* In the default mode, a gateway without a load balancer is reached through a proxy if it has an
+ * Ingress. Shared pods assume that, so that no member can change what the others trust. */
+static int64_t proxies_configured(
+	const struct conf *c, enum operator_mode mode, const struct api *spec, bool is_shared)
 {
+	if (c->trusted_proxies < 0 && spec->service_type && (is_shared || spec->ingress_hostname))
+		return 1;
+	return routes_trusted_proxies(c, mode);
+}
+
+int64_t serving_pods_configured_proxies(const struct inputs *in)
+{
+	return proxies_configured(&in->conf, in->conf.mode, &in->api, in->is_shared_gateway);
+}
+
+/* A value that only Kubernetes can expand, such as "$(NAME)", counts as one proxy. */
+static unsigned int proxies_trusted(const struct api *spec, int64_t configured)
+{
+	struct err ignored;
+	unsigned int n;
+
 	vec_foreach (const struct api_env *, e, &spec->env)
 		if (str_eq(e->name, PROXIES_VARIABLE))
-			return !str_eq(e->value, "0");
-	return routes_trusted_proxies(c, mode) > 0;
+			return setting_read_number(e->name, e->value, &n, &ignored) ? n : 1;
+	return (unsigned int)configured;
+}
+
+bool serving_port_is_taken(const struct conf *c, int64_t port)
+{
+	return port == c->http_port || port == GATEWAY_METRICS_PORT;
 }
 
 struct api serving_pods_spec(const struct inputs *in, const char *gateway)
@@ -40,14 +70,20 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 	const struct api spec = serving_pods_spec(in, gateway);
 	/* A member's spec.httpRoute does not change the mode of shared pods. */
 	const enum operator_mode mode = gateway ? in->configured_mode : in->conf.mode;
+	const unsigned int proxies = proxies_trusted(&spec,
+		proxies_configured(&in->conf, mode, &spec, gateway || in->is_shared_gateway));
+	const bool has_port =
+		spec.service_port > 0 && !serving_port_is_taken(&in->conf, spec.service_port);
 
 	return (struct serving_pods){
-		.has_load_balancer = mode == OPERATOR_DEFAULT,
+		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec.service_type,
+		.service_port = has_port ? spec.service_port : in->conf.https_port,
 		.has_http_port =
 			gateway ? routes_mode_allows_http(in, mode) : routes_allow_http(in),
 		.has_tls_secret = spec.tls_secret != NULL,
 		.has_users_certificate = backend_tls_is_replaced(&in->conf, mode, &spec),
-		.trusts_proxy = proxy_is_trusted(&in->conf, mode, &spec),
+		.trusts_proxy = proxies > 0,
+		.trusted_proxies = proxies,
 		.has_default_proxies =
 			in->conf.trusted_proxies < 0 && !api_sets_variable(&spec, PROXIES_VARIABLE),
 	};
@@ -56,4 +92,16 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 struct serving_pods serving_pods(const struct inputs *in)
 {
 	return serving_pods_of(in, in->api.shared_gateway);
+}
+
+/* During a move, the Service is unchanged until the new gateway serves the API. */
+int64_t serving_port(const struct inputs *in)
+{
+	const struct json *service = inputs_own_child(in, KIND_SERVICE);
+
+	if (!str_eq(in->gateways.routed, in->api.shared_gateway))
+		json_foreach (port, json_path(service, "spec", "ports", NULL))
+			if (str_eq(json_get_str(port, "name"), "https"))
+				return json_get_int(port, "port", in->conf.https_port);
+	return serving_pods(in).service_port;
 }

@@ -7,6 +7,7 @@
 
 #include "lib/api/api.h"
 
+struct conf;
 struct inputs;
 struct needs;
 
@@ -16,6 +17,8 @@ struct serving_pods {
 	bool has_tls_secret;	    /* spec.tlsSecretName is set */
 	bool has_users_certificate; /* they present it instead of one from the operator's CA */
 	bool trusts_proxy;
+	unsigned int trusted_proxies;
+	int64_t service_port;	  /* the HTTPS port of the Services that select them */
 	bool has_default_proxies; /* no setting has the number of trusted proxies */
 };
 
@@ -32,5 +35,15 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 
 /* Describes the pods that the API's spec asks for. */
 struct serving_pods serving_pods(const struct inputs *in);
+
+/* Returns the number of trusted proxies that the operator gives to the reconciled object's own
+ * pods, unless a variable of its spec replaces it. */
+int64_t serving_pods_configured_proxies(const struct inputs *in);
+
+/* Returns the HTTPS port of the reconciled object's Service. */
+int64_t serving_port(const struct inputs *in);
+
+/* Returns whether a Service may need this port for another purpose than HTTPS. */
+bool serving_port_is_taken(const struct conf *c, int64_t port);
 
 #endif

@@ -275,7 +275,10 @@ static const char *ports_text(struct arena *a, const struct json *spec)
  * because one of its documents may use another as its backend. */
 static struct check gateway_call_check(const struct inputs *in, const struct service_call *call)
 {
-	if (call->port == in->conf.http_port || call->port == in->conf.https_port)
+	const int64_t https_port =
+		in->api.service_port > 0 ? in->api.service_port : in->conf.https_port;
+
+	if (call->port == in->conf.http_port || call->port == https_port)
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
 		PATIENCE_ENDLESS,

@@ -16,6 +16,7 @@
 enum {
 	/* Extra time for the gateway to publish its last usage, and for sidecars to exit. */
 	EXIT_S = 16,
+	LOCAL_DELAY_S = 30,
 };
 
 /* Returns a variable's value from the API or an administrator's mount, or NULL if neither sets
@@ -51,17 +52,25 @@ static int variable_seconds(const struct inputs *in, const char *name)
 	return seconds_read(name, variable_text(in, name));
 }
 
-/* Returns how long a pod accepts connections and then drains them. With externalTrafficPolicy Local
- * the pod has to accept for longer, because a load balancer sends connections to the old pod's node
- * until its health checks of that node have failed. */
+/* Returns how long a load balancer keeps sending connections to a terminating pod, or -1 if none is
+ * known to. With externalTrafficPolicy Local, it does so until its health checks of the pod's node
+ * have failed. */
+static int64_t balancer_delay_s(const struct inputs *in)
+{
+	const bool is_local = in->conf.mode == OPERATOR_DEFAULT && !in->api.service_type &&
+			      in->conf.keep_client_address;
+
+	return in->conf.balancer_delay_s < 0 && is_local ? LOCAL_DELAY_S
+							 : in->conf.balancer_delay_s;
+}
+
 struct shutdown shutdown_of(const struct inputs *in)
 {
 	struct shutdown s = { variable_seconds(in, VARIABLE_ACCEPT),
 		variable_seconds(in, VARIABLE_DRAIN) };
 
-	if (in->conf.mode == OPERATOR_DEFAULT && in->conf.keep_client_address &&
-		!variable_text(in, VARIABLE_ACCEPT))
-		s.accept_s = (int)in->conf.balancer_delay_s;
+	if (balancer_delay_s(in) >= 0 && !variable_text(in, VARIABLE_ACCEPT))
+		s.accept_s = (int)balancer_delay_s(in);
 	if (in->api.drain_s > 0 && !api_sets_variable(&in->api, VARIABLE_DRAIN))
 		s.drain_s = (int)in->api.drain_s;
 	return s;

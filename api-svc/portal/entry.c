@@ -151,8 +151,8 @@ static void set_listener(const struct entry *e, struct json *spec)
 	if (is_http) {
 		json_set_str(e->a, spec, "scheme", "http");
 		json_set_int(e->a, spec, "port", e->contract->http_port);
-	} else if (e->contract && e->contract->https_port != GATEWAY_PORT) {
-		json_set_int(e->a, spec, "port", e->contract->https_port);
+	} else if (serving_port(e->in) != GATEWAY_PORT) {
+		json_set_int(e->a, spec, "port", serving_port(e->in));
 	}
 }
 

@@ -1,11 +1,13 @@
 #include "api-svc/rollout/move.h"
 
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/telemetry.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/workload/networkpolicy.h"
 #include "api-svc/workload/workload.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -23,9 +25,9 @@ enum {
 	/* Proxies learn the Service's new endpoints within this time. The API's own pods then drain
 	 * like any deleted pod. */
 	OWN_PODS_S = 5,
-	/* Shared pods keep running, so the member must outlast their idle connections. This exceeds
-	 * keepalive_timeout in nginx.conf. */
-	SHARED_PODS_S = 130,
+	/* Shared pods keep running, so the member must outlast their idle connections by this time.
+	 */
+	IDLE_MARGIN_S = 10,
 	POD_CHILDREN = 4,
 };
 
@@ -163,7 +165,10 @@ static int64_t leave_due_s(const struct inputs *in, const char *gateway)
 	/* A SharedGateway that is deleted or has never served the API has none of its clients. */
 	const bool has_clients = !is_deleted && json_path(object, "data", STAGE_ACCEPTED, NULL);
 
-	return moved_at_s(in) + (has_clients ? SHARED_PODS_S : OWN_PODS_S);
+	if (!has_clients)
+		return moved_at_s(in) + OWN_PODS_S;
+	return moved_at_s(in) + IDLE_MARGIN_S +
+	       setting_idle_seconds(serving_pods_of(in, gateway).trusted_proxies);
 }
 
 static void gateway_leave(struct plan *p, const struct inputs *in, const char *gateway)

@@ -3,6 +3,7 @@
 #include <sysexits.h>
 
 #include "api-svc/expose/expose.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/pull_secret.h"
 #include "api-svc/inputs/gateways.h"
@@ -318,9 +319,11 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 	const char *address =
 		gateway ? member_address(p, in, gateway) : known_state(p, KIND_SERVICE, in->name);
 	const char *type = json_get_str(json_get(s, "spec"), "type");
+	const bool is_balanced =
+		in->conf.mode == OPERATOR_DEFAULT && serving_pods_of(in, gateway).has_load_balancer;
 	/* The live one may still be of another mode. */
-	bool internal = wanted(p) || gateway || !type ? in->conf.mode != OPERATOR_DEFAULT
-						      : !str_eq(type, "LoadBalancer");
+	bool internal =
+		wanted(p) || gateway || !type ? !is_balanced : !str_eq(type, "LoadBalancer");
 
 	if (!address && !wanted(p))
 		return not_started_check(p, in);

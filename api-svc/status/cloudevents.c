@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/httproute.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
@@ -45,10 +46,11 @@ static bool path_is_http_only(const struct contract *contract, const char *path)
 static const char *service_origin(const struct inputs *in, const char *host, bool http)
 {
 	const bool ipv6 = strchr(host, ':') != NULL;
+	const int64_t port = http ? in->conf.http_port : serving_port(in);
 
-	return arena_printf(in->arena, "%s://%s%s%s:%lld", http ? "http" : "https", ipv6 ? "[" : "",
+	return arena_printf(in->arena, "%s://%s%s%s%s", http ? "http" : "https", ipv6 ? "[" : "",
 		host, ipv6 ? "]" : "",
-		(long long)(http ? in->conf.http_port : in->conf.https_port));
+		port == HTTPS_PORT ? "" : arena_printf(in->arena, ":%lld", (long long)port));
 }
 
 /* Returns the origin of the API's route, or NULL if callers reach the Service directly. */

@@ -1,6 +1,7 @@
 #include "api-svc/validate/configuration.h"
 
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
@@ -194,7 +195,7 @@ static const char *log_level(const struct conf *c)
 
 void configuration_fill(const struct inputs *in, struct pod *pod)
 {
-	const int64_t proxies = routes_trusted_proxies(&in->conf, in->conf.mode);
+	const int64_t proxies = serving_pods_configured_proxies(in);
 
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		pod_add_variable(pod, e->name, e->value);

@@ -2,10 +2,12 @@
 
 #include <string.h>
 
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/api/name.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 #define CLASS_PATH "spec.service.loadBalancerClass"
@@ -23,17 +25,32 @@ static void range_validate(struct findings *f, const char *range)
 		finding_add(f, FINDING_INVALID_FIELD, RANGES_PATH, "%s", err.msg);
 }
 
+static void type_and_port_validate(struct inputs *in)
+{
+	const struct api *api = &in->api;
+
+	if (api->service_type && !str_eq(api->service_type, "ClusterIP"))
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.type",
+			"is \"%.32s\", expected ClusterIP; without this field, operatorMode decides whether the gateway has a load balancer",
+			api->service_type);
+	if (serving_port_is_taken(&in->conf, api->service_port))
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.port",
+			"is %lld, which is the gateway's port for plain HTTP or metrics; choose another, such as 443",
+			(long long)api->service_port);
+}
+
 void balancer_validate(struct inputs *in)
 {
 	const struct api *api = &in->api;
 
+	type_and_port_validate(in);
 	if (api->balancer_class && !name_is_annotation(api->balancer_class))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, CLASS_PATH,
 			"is \"%.100s\", expected a name such as service.k8s.aws/nlb",
 			api->balancer_class);
 	vec_foreach (const char *, range, &api->balancer_ranges)
 		range_validate(&in->findings, range);
-	if (in->conf.mode == OPERATOR_DEFAULT)
+	if (serving_pods_of(in, NULL).has_load_balancer)
 		return;
 	if (api->balancer_class)
 		finding_add(&in->findings, FINDING_UNUSED, CLASS_PATH,

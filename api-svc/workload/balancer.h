@@ -1,4 +1,4 @@
-/* The fields of spec.service that configure the gateway's load balancer. */
+/* The fields of spec.service that configure the gateway's port and load balancer. */
 #ifndef API_SVC_WORKLOAD_BALANCER_H
 #define API_SVC_WORKLOAD_BALANCER_H
 

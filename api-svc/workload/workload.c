@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/ingress.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
@@ -131,10 +132,10 @@ struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64
 		gateway_labels(in), template);
 }
 
-static struct json *service_port(struct arena *a, const char *name, int64_t port)
+static struct json *service_port(struct arena *a, const char *name, int64_t port, int64_t pod_port)
 {
 	return json_format(
-		a, "{'name':%s,'port':%l,'targetPort':%l,'protocol':'TCP'}", name, port, port);
+		a, "{'name':%s,'port':%l,'targetPort':%l,'protocol':'TCP'}", name, port, pod_port);
 }
 
 /* Contour reads the protocol of a backend from its Service, and not from the Ingress. */
@@ -161,16 +162,17 @@ static struct json *shared_pods_labels(struct arena *a, const char *gateway)
 struct json *workload_service(const struct inputs *in, const char *gateway)
 {
 	struct arena *a = in->arena;
-	const bool is_balanced =
-		in->conf.mode == OPERATOR_DEFAULT && !gateway && !in->api.shared_gateway;
+	const struct serving_pods pods = serving_pods_of(in, gateway);
+	const bool is_balanced = pods.has_load_balancer && !gateway && !in->api.shared_gateway;
 	struct json *ports = json_array(a);
 	struct json *service;
 
-	json_add(ports, service_port(a, "https", in->conf.https_port));
+	json_add(ports, service_port(a, "https", pods.service_port, in->conf.https_port));
 	if (routes_allow_http(in))
-		json_add(ports, service_port(a, "http", in->conf.http_port));
+		json_add(ports, service_port(a, "http", in->conf.http_port, in->conf.http_port));
 	if (in->conf.observability)
-		json_add(ports, service_port(a, "metrics", GATEWAY_METRICS_PORT));
+		json_add(ports,
+			service_port(a, "metrics", GATEWAY_METRICS_PORT, GATEWAY_METRICS_PORT));
 	service = json_format(a,
 		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j,'annotations':%j},"
 		"'spec':{'type':%s,'selector':%j,'ports':%j,'ipFamilyPolicy':%s,'externalTrafficPolicy':%s}}",

@@ -18,10 +18,6 @@ struct pod;
 /* Marks a member's Service that would be a load balancer if the API had its own pods. */
 #define ANNOTATION_BALANCED "apim.wso2.com/shared-load-balancer"
 
-enum {
-	GATEWAY_METRICS_PORT = 9797,
-};
-
 /* What every gateway's pod has, but for its image. */
 void workload_pod(const struct inputs *in, struct pod *ret);
 

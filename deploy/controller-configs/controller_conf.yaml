@@ -44,7 +44,7 @@ data:
 
   # With operatorMode default, Services get externalTrafficPolicy Local, so that logs and limits see the caller's address.
   preserveClientAddress: "true"
-  # A pod that is replaced then keeps accepting for so long: load balancers need failed health checks to drop its node.
+  # How long a terminating pod keeps accepting connections, until load balancers have dropped it. A value here applies in every mode.
   # loadBalancerDelaySeconds: "30"
 
   # A NetworkPolicy for each gateway: docs/rights.md.

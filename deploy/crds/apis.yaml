@@ -720,6 +720,11 @@ spec:
                   type: object
                   description: The gateway's Service.
                   properties:
+                    type:
+                      type: string
+                      enum: [ClusterIP]
+                      description: Gives the gateway no load balancer, even in the default operatorMode. If it has an Ingress or is shared, its pods are replaced to trust one proxy.
+                    port: {type: integer, minimum: 1, maximum: 65535, description: "The Service's HTTPS port, such as 443. Defaults to httpsPort, on which the pods listen in any case."}
                     annotations:
                       type: object
                       description: Annotations for the Service, for example to request an internal load balancer.

@@ -45,6 +45,8 @@ struct written {
 	SPEC_FIELD("placement.spreadOver", api.spread_over, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS), \
 	SPEC_FIELD("disruptionBudget.maxUnavailable", api.max_unavailable, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX), \
 	SPEC_FIELD("drainSeconds", api.drain_s, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 3600), \
+	SPEC_FIELD("service.type", api.service_type, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING), \
+	SPEC_FIELD("service.port", api.service_port, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, 65535), \
 	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_OBJECT), \
 	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL), \
 	SPEC_FIELD("service.loadBalancerClass", api.balancer_class, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING), \

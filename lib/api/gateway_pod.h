@@ -12,4 +12,8 @@
 /* The start of the container's name. The container is listed after any sidecar backends. */
 #define GATEWAY_CONTAINER_PREFIX "mgw"
 
+enum {
+	GATEWAY_METRICS_PORT = 9797,
+};
+
 #endif

@@ -104,6 +104,8 @@ struct conf_ingress {
 	const char *host;
 	const char *port;		/* of the Service: "https" or "http" */
 	const char *tls_secret;		/* in the API's namespace; NULL: no TLS */
+	const char *class_name;		/* for spec.ingressClassName; may be NULL */
+	const char *class;		/* that name, or else the class annotation; may be NULL */
 	const struct json *annotations; /* never NULL */
 };
 
@@ -205,7 +207,7 @@ struct conf {
 	bool observability;	  /* the metrics port is part of the Service */
 	bool network_policies;	  /* each gateway gets one */
 	bool keep_client_address; /* load balancers get externalTrafficPolicy Local */
-	int64_t balancer_delay_s; /* how long a deleted pod then keeps accepting */
+	int64_t balancer_delay_s; /* how long a deleted pod keeps accepting; -1 if it is not set */
 	bool trust_sample;     /* the default Security accepts tokens of the sample certificate */
 	bool tenant_isolation; /* the rules of docs/security.md bind the authors of APIs */
 	struct vec service_annotations; /* const char *: keys that tenants may set; or prefixes with

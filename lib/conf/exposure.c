@@ -8,6 +8,8 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 
+#define CLASS_ANNOTATION "kubernetes.io/ingress.class"
+
 enum {
 	MAX_ANNOTATIONS = 64,
 	MAX_PORT = 65535,
@@ -203,6 +205,12 @@ void conf_read_exposure(struct conf_read *r, struct conf *ret)
 			r->arena, annotations, "nginx.ingress.kubernetes.io/ssl-redirect", "true");
 		json_set_str(r->arena, annotations, "kubernetes.io/ingress.allow-http", "false");
 	}
+	/* The API server refuses a new Ingress whose annotation and field name different classes.
+	 */
+	if (ret->ingress.class_name)
+		json_remove(annotations, CLASS_ANNOTATION);
+	ret->ingress.class = ret->ingress.class_name ? ret->ingress.class_name
+						     : json_get_str(annotations, CLASS_ANNOTATION);
 	ret->ingress.annotations = annotations;
 	ret->default_service_annotations =
 		read_properties(r, CONF_CONTROLLER, "serviceAnnotations", "");

@@ -85,7 +85,7 @@ const struct conf_key conf_keys[] = {
 		"Accepts localhost as the registry, for an operator that runs outside pods."),
 	RANGE(CONTROLLER, "trustedProxies", trusted_proxies, 0, 16,
 		"The number of proxies in front of a gateway that append to X-Forwarded-For. "
-		"Defaults to 0 if operatorMode is `default`, and to 1 otherwise."),
+		"Defaults to 0 if operatorMode is `default`, and to 1 otherwise or if a gateway is reachable only through its route."),
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS,
 		"The maximum number of pods per gateway, even if an API requests more."),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000,
@@ -158,8 +158,7 @@ const struct conf_key conf_keys[] = {
 		"Sets externalTrafficPolicy to Local on load balancers, so that gateways see the "
 		"caller's address."),
 	RANGE(CONTROLLER, "loadBalancerDelaySeconds", balancer_delay_s, 0, MAX_SECONDS,
-		"How long a terminating pod keeps accepting connections if preserveClientAddress "
-		"is set. Allow more time than the load balancer needs to mark a node unhealthy."),
+		"How long a terminating pod keeps accepting connections. Allow more time than the load balancer needs to stop sending them. Defaults to 30 for a gateway with its own load balancer and preserveClientAddress, and to 4 otherwise."),
 	READ(CONTROLLER, "allowedHosts", "The hosts that each namespace may use, in YAML."),
 	READ(CONTROLLER, "allowedServiceAnnotations",
 		"A list of the keys that tenantIsolation allows in spec.service.annotations. A "
@@ -277,6 +276,8 @@ const struct conf_key conf_keys[] = {
 	READ(INGRESS, "ingress.properties",
 		"Annotations for each Ingress, one `name: value` per line. The default selects "
 		"the nginx class, and sets backend-protocol to HTTPS and ssl-redirect to false."),
+	PLAIN(INGRESS, "ingressClassName", CONF_NAME, ingress.class_name,
+		"The value of each Ingress's spec.ingressClassName. It replaces the annotation kubernetes.io/ingress.class."),
 	PLAIN(INGRESS, "ingressResourceName", CONF_NAME, ingress.resource,
 		"The prefix of each Ingress's name."),
 	PLAIN(INGRESS, "ingressTransportMode", CONF_TRANSPORT, ingress.port,

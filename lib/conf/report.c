@@ -93,7 +93,7 @@ static bool gives_all_images_credentials(const struct conf *c)
  * Adding its own annotation automatically would break installations that end TLS before Traefik. */
 static bool traefik_lacks_tls(const struct conf *c)
 {
-	const char *class = json_get_str(c->ingress.annotations, "kubernetes.io/ingress.class");
+	const char *class = c->ingress.class;
 
 	return class && strstr(class, "traefik") &&
 	       !str_eq(json_get_str(c->ingress.annotations, TRAEFIK_TLS), "true");

@@ -54,9 +54,11 @@ static const struct step {
 	{ REASON_BASE_PATH_TAKEN, "choose another base path: apictl update api ",
 		" --base-path=PATH" },
 	{ REASON_ADDRESS_PENDING,
-		"call it through a tunnel meanwhile: kubectl port-forward service/", " 9095" },
+		"call it through a tunnel meanwhile: kubectl port-forward service/",
+		" 9095:https" },
 	{ REASON_CLUSTER_INTERNAL,
-		"call it from outside through a tunnel: kubectl port-forward service/", " 9095" },
+		"call it from outside through a tunnel: kubectl port-forward service/",
+		" 9095:https" },
 };
 
 static bool condition_is_true(const struct json *c)

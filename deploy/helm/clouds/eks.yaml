@@ -5,14 +5,16 @@ registry:
 storageClass: gp2
 config:
   operatorMode: ingress
+  # The load balancer calls pods directly, and needs time to drop one that terminates.
+  loadBalancerDelaySeconds: 60
 configMaps:
   docker-registry-config:
     registryType: AMAZON_ECR
     repositoryName: 123456789012.dkr.ecr.eu-central-1.amazonaws.com/gateways
   ingress-configs:
     ingressHostName: api.example.com
+    ingressClassName: alb
     ingress.properties: |
-      kubernetes.io/ingress.class: alb
       alb.ingress.kubernetes.io/group.name: apis
       alb.ingress.kubernetes.io/scheme: internet-facing
       alb.ingress.kubernetes.io/listen-ports: [{"HTTPS": 443}]

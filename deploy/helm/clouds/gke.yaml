@@ -6,6 +6,8 @@ config:
   operatorMode: gateway
   # Google adds the caller's address and its own to X-Forwarded-For.
   trustedProxies: 2
+  # The load balancer calls pods directly, and needs time to drop one that terminates.
+  loadBalancerDelaySeconds: 60
 configMaps:
   gateway-configs:
     gatewayName: edge/public

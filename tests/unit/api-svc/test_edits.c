@@ -80,6 +80,8 @@ static const char *const edits[][3] = {
 	{ "placement.spreadOver", "['zone']" },
 	{ "disruptionBudget.maxUnavailable", "1" },
 	{ "drainSeconds", "300" },
+	{ "service.type", "'ClusterIP'" },
+	{ "service.port", "443" },
 	{ "service.annotations", "{'a':'b'}" },
 	{ "service.dualStack", "true" },
 	{ "service.loadBalancerClass", "'example.com/internal'" },

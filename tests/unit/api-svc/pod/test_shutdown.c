@@ -39,7 +39,14 @@ static void a_pod_outlasts_the_health_checks_of_its_load_balancer(void **state U
 	served_assert_has(s, served_template(s), "PRE_STOP_SECONDS\",\"value\":\"30\"");
 	served_configure(s, "controller-config", "{'loadBalancerDelaySeconds':'90'}");
 	assert_int_equal(settled_grace_s(s), 126);
-	served_configure(s, "controller-config", "{'preserveClientAddress':'false'}");
+	served_configure(s, "controller-config",
+		"{'operatorMode':'clusterIP','preserveClientAddress':'false'}");
+	assert_int_equal(settled_grace_s(s), 126);
+	served_configure(s, "controller-config",
+		"{'operatorMode':'default','loadBalancerDelaySeconds':null}");
+	assert_int_equal(settled_grace_s(s), 40);
+	served_configure(s, "controller-config", LOCAL);
+	served_spec(s, "{'service':{'type':'ClusterIP'}}");
 	assert_int_equal(settled_grace_s(s), 40);
 	served_assert_lacks(s, served_template(s), "PRE_STOP");
 }

@@ -64,6 +64,22 @@ static void nothing_is_listed_without_a_portal(void **state UNUSED)
 		assert_int_not_equal(n->ref.kind, KIND_PORTAL_API);
 }
 
+static void an_entry_has_the_port_of_the_service(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+
+	test_world_root(t, KIND_API, "shop", "store");
+	test_world_add(t,
+		"{kind: API, metadata: {name: store, namespace: shop, uid: u, generation: 1}, spec: {definition: {configmapName: one}, service: {port: 443}}}");
+	test_world_add(t, PORTAL);
+	add_document(t, "one", "");
+	assert_int_equal(
+		json_get_int(json_get(test_applied(decide(t), KIND_PORTAL_API, "store"), "spec"),
+			"port", 0),
+		443);
+}
+
 static void each_document_is_listed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -351,6 +367,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_listed_without_a_portal),
+		cmocka_unit_test(an_entry_has_the_port_of_the_service),
 		cmocka_unit_test(each_document_is_listed),
 		cmocka_unit_test(an_edit_of_the_state_is_recorded_for_every_served_document),
 		cmocka_unit_test(groups_of_a_scope_are_listed_or_refused),

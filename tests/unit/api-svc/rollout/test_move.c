@@ -92,6 +92,23 @@ static void a_member_leaves_after_the_idle_connections_of_its_clients(void **sta
 	assert_null(served_status(s, "sharedGateways"));
 }
 
+static void a_gateway_with_two_proxies_keeps_a_member_for_its_longer_keep_alive(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "SharedGateway", "team",
+		"'spec':{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=2']}");
+	sharing_settle(s);
+	move_to(s, "");
+	s->memory.now_ms += 600000;
+	sharing_step(s);
+	assert_non_null(sharing_file(s, "team", "store_conf"));
+	s->memory.now_ms += 30000;
+	sharing_settle(s);
+	assert_null(sharing_file(s, "team", "store_conf"));
+}
+
 static void a_move_can_be_undone(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -306,6 +323,8 @@ int main(void)
 		cmocka_unit_test(an_api_gives_up_its_own_pods),
 		cmocka_unit_test(a_retry_deletes_an_autoscaler_that_returned_after_the_move),
 		cmocka_unit_test(a_member_leaves_after_the_idle_connections_of_its_clients),
+		cmocka_unit_test(
+			a_gateway_with_two_proxies_keeps_a_member_for_its_longer_keep_alive),
 		cmocka_unit_test(a_move_can_be_undone),
 		cmocka_unit_test(own_pods_lose_access_while_the_gateway_refuses_the_api),
 		cmocka_unit_test(shared_pods_lose_access_while_the_own_pods_do_not_start),
