@@ -4,7 +4,7 @@ import urllib.parse
 
 import pytest
 
-from support.calls import bearer, call, head_of
+from support.calls import OPEN, bearer, call, head_of
 from support.scripted import PROTOCOLS
 from support.traffic import serve
 
@@ -51,4 +51,17 @@ def no_text_of_a_caller_changes_the_host_of_a_redirect(world, _):
             url = urllib.parse.urlsplit(urllib.parse.urljoin("https://shop.test/a/x", response.headers["Location"].replace("\\", "/")))
             assert (url.scheme, url.netloc.removesuffix("{*}")) == ("https", "shop.test"), (i, rest, url)
     assert n_redirects > 700
+    return gateway
+
+
+@pytest.mark.story
+def a_redirect_of_a_route_gets_the_rest_of_the_path(world, _):
+    targets = {"/old/*": "/a/new/{*}", "/users/{id}/*": "/a/people/{id}/{*}", "/*": "/b/{*}"}
+    routes = [{"path": path, "open": True, "backends": [{"url": "http://127.0.0.1:1"}],
+               "respond": {"status": 301, "headers": {"Location": to}}} for path, to in targets.items()]
+    gateway = serve(world, OPEN + "paths: {/documented: {get: {}}}", api={"routes": routes})
+    rows = {"/old/x/y%20z/?q=1": "/a/new/x/y%20z/?q=1", "/old": "/a/new/", "/users/7/cart": "/a/people/7/cart", "/other/x": "/b/other/x", "": "/b/"}
+    for path, expected in rows.items():
+        response = call(gateway, "/a" + path, method="POST")
+        assert (response.status, response.headers["Location"]) == (301, expected), path
     return gateway
