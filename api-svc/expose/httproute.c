@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "api-svc/expose/serving_pods.h"
+#include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -97,7 +97,7 @@ static struct json *rule_make(const struct inputs *in, const char *const *paths,
 					  route_url_path(a, paths[i])));
 	ret = json_format(a,
 		"{'matches':%j,'backendRefs':[{'group':'','kind':'Service','name':%s,'port':%l,'weight':1}]}",
-		matches, in->name, is_https ? serving_port(in) : in->conf.http_port);
+		matches, in->name, is_https ? service_port_in_use(in) : in->conf.http_port);
 	if (in->conf.http_route.disables_timeout)
 		json_set(a, ret, "timeouts", json_format(a, "{'request':'0s'}"));
 	return ret;

@@ -2,12 +2,11 @@
 
 #include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/setting.h"
-#include "lib/api/gateway_pod.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 #include "lib/plan/world.h"
 
 /* The SharedGateway is not a dependency, because each update of its status would then reconcile all
@@ -47,37 +46,16 @@ static unsigned int proxies_trusted(const struct api *spec, int64_t configured)
 	return (unsigned int)configured;
 }
 
-bool serving_port_is_taken(const struct conf *c, int64_t port)
-{
-	return port == c->http_port || port == GATEWAY_METRICS_PORT;
-}
-
-struct api serving_pods_spec(const struct inputs *in, const char *gateway)
-{
-	struct findings ignored;
-	struct api spec;
-
-	if (!gateway)
-		return in->api;
-	findings_init(&ignored, in->arena);
-	shared_gateway_decode(in->arena, world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway),
-		&spec, &ignored);
-	return spec;
-}
-
 struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway)
 {
-	const struct api spec = serving_pods_spec(in, gateway);
+	const struct api spec = gateways_spec(in, gateway);
 	/* A member's spec.httpRoute does not change the mode of shared pods. */
 	const enum operator_mode mode = gateway ? in->configured_mode : in->conf.mode;
 	const unsigned int proxies = proxies_trusted(&spec,
 		proxies_configured(&in->conf, mode, &spec, gateway || in->is_shared_gateway));
-	const bool has_port =
-		spec.service_port > 0 && !serving_port_is_taken(&in->conf, spec.service_port);
 
 	return (struct serving_pods){
 		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec.service_type,
-		.service_port = has_port ? spec.service_port : in->conf.https_port,
 		.has_http_port =
 			gateway ? routes_mode_allows_http(in, mode) : routes_allow_http(in),
 		.has_tls_secret = spec.tls_secret != NULL,
@@ -92,16 +70,4 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 struct serving_pods serving_pods(const struct inputs *in)
 {
 	return serving_pods_of(in, in->api.shared_gateway);
-}
-
-/* During a move, the Service is unchanged until the new gateway serves the API. */
-int64_t serving_port(const struct inputs *in)
-{
-	const struct json *service = inputs_own_child(in, KIND_SERVICE);
-
-	if (!str_eq(in->gateways.routed, in->api.shared_gateway))
-		json_foreach (port, json_path(service, "spec", "ports", NULL))
-			if (str_eq(json_get_str(port, "name"), "https"))
-				return json_get_int(port, "port", in->conf.https_port);
-	return serving_pods(in).service_port;
 }

@@ -4,10 +4,8 @@
 #define API_SVC_EXPOSE_SERVING_PODS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
-#include "lib/api/api.h"
-
-struct conf;
 struct inputs;
 struct needs;
 
@@ -18,16 +16,12 @@ struct serving_pods {
 	bool has_users_certificate; /* they present it instead of one from the operator's CA */
 	bool trusts_proxy;
 	unsigned int trusted_proxies;
-	int64_t service_port;	  /* the HTTPS port of the Services that select them */
 	bool has_default_proxies; /* no setting has the number of trusted proxies */
 };
 
 #define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
 
 void serving_pods_need(const struct inputs *in, struct needs *n);
-
-/* Returns the spec of a SharedGateway, or the API's own if `gateway` is NULL. */
-struct api serving_pods_spec(const struct inputs *in, const char *gateway);
 
 /* Describes the pods of a SharedGateway, or the API's own pods if `gateway` is NULL. A missing
  * SharedGateway has the default fields. */
@@ -39,11 +33,5 @@ struct serving_pods serving_pods(const struct inputs *in);
 /* Returns the number of trusted proxies that the operator gives to the reconciled object's own
  * pods, unless a variable of its spec replaces it. */
 int64_t serving_pods_configured_proxies(const struct inputs *in);
-
-/* Returns the HTTPS port of the reconciled object's Service. */
-int64_t serving_port(const struct inputs *in);
-
-/* Returns whether a Service may need this port for another purpose than HTTPS. */
-bool serving_port_is_taken(const struct conf *c, int64_t port);
 
 #endif

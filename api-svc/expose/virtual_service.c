@@ -1,6 +1,6 @@
 #include "api-svc/expose/virtual_service.h"
 
-#include "api-svc/expose/serving_pods.h"
+#include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -73,7 +73,7 @@ struct route virtual_service_make(const struct inputs *in, const char *const *pa
 	if (c->tls)
 		json_set(a, spec, "tls",
 			json_format(a, "[{'match':[{'port':%l,'sniHosts':[%s]}],'route':%j}]",
-				c->tls_port, host, destination(in, serving_port(in))));
+				c->tls_port, host, destination(in, service_port_in_use(in))));
 	else
 		json_set(a, spec, "http", json_format(a, "[%j]", http_route(in, paths, n)));
 	return (struct route){ KIND_VIRTUAL_SERVICE, in->name, host,

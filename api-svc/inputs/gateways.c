@@ -155,3 +155,16 @@ bool gateways_are_available(const struct inputs *in)
 		return gateways_state(in, in->gateways.routed).is_available;
 	return json_get_int(json_get(deployment, "status"), "availableReplicas", 0) > 0;
 }
+
+struct api gateways_spec(const struct inputs *in, const char *gateway)
+{
+	struct findings ignored;
+	struct api spec;
+
+	if (!gateway)
+		return in->api;
+	findings_init(&ignored, in->arena);
+	shared_gateway_decode(in->arena, world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway),
+		&spec, &ignored);
+	return spec;
+}

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/api/api.h"
+
 struct inputs;
 struct json;
 struct needs;
@@ -34,6 +36,9 @@ struct gateway_state {
 /* Fills in->gateways, and reports a missing SharedGateway. */
 void gateways_read(struct inputs *in);
 void gateways_need(const struct inputs *in, struct needs *n);
+
+/* Returns the spec of a SharedGateway, or the API's own if `gateway` is NULL. */
+struct api gateways_spec(const struct inputs *in, const char *gateway);
 
 struct gateway_state gateways_state(const struct inputs *in, const char *gateway);
 const char *gateways_state_text(const struct inputs *in, const struct gateway_state *state);

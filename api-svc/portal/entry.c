@@ -3,6 +3,7 @@
  * the portal shows what the gateway enforces. */
 #include "api-svc/portal/entry.h"
 
+#include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/stage_version.h"
@@ -151,8 +152,8 @@ static void set_listener(const struct entry *e, struct json *spec)
 	if (is_http) {
 		json_set_str(e->a, spec, "scheme", "http");
 		json_set_int(e->a, spec, "port", e->contract->http_port);
-	} else if (serving_port(e->in) != GATEWAY_PORT) {
-		json_set_int(e->a, spec, "port", serving_port(e->in));
+	} else if (service_port_in_use(e->in) != GATEWAY_PORT) {
+		json_set_int(e->a, spec, "port", service_port_in_use(e->in));
 	}
 }
 

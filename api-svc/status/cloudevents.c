@@ -2,7 +2,7 @@
 
 #include "api-svc/expose/httproute.h"
 #include "api-svc/expose/routes.h"
-#include "api-svc/expose/serving_pods.h"
+#include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
@@ -46,7 +46,7 @@ static bool path_is_http_only(const struct contract *contract, const char *path)
 static const char *service_origin(const struct inputs *in, const char *host, bool http)
 {
 	const bool ipv6 = strchr(host, ':') != NULL;
-	const int64_t port = http ? in->conf.http_port : serving_port(in);
+	const int64_t port = http ? in->conf.http_port : service_port_in_use(in);
 
 	return arena_printf(in->arena, "%s://%s%s%s%s", http ? "http" : "https", ipv6 ? "[" : "",
 		host, ipv6 ? "]" : "",

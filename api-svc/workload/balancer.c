@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/http/source_ranges.h"
@@ -33,7 +34,7 @@ static void type_and_port_validate(struct inputs *in)
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.type",
 			"is \"%.32s\", expected ClusterIP; without this field, operatorMode decides whether the gateway has a load balancer",
 			api->service_type);
-	if (serving_port_is_taken(&in->conf, api->service_port))
+	if (service_port_is_taken(&in->conf, api->service_port))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.port",
 			"is %lld, which is the gateway's port for plain HTTP or metrics; choose another, such as 443",
 			(long long)api->service_port);

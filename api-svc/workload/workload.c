@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/ingress.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
@@ -162,12 +163,13 @@ static struct json *shared_pods_labels(struct arena *a, const char *gateway)
 struct json *workload_service(const struct inputs *in, const char *gateway)
 {
 	struct arena *a = in->arena;
-	const struct serving_pods pods = serving_pods_of(in, gateway);
-	const bool is_balanced = pods.has_load_balancer && !gateway && !in->api.shared_gateway;
+	const bool is_balanced =
+		!gateway && !in->api.shared_gateway && serving_pods(in).has_load_balancer;
 	struct json *ports = json_array(a);
 	struct json *service;
 
-	json_add(ports, service_port(a, "https", pods.service_port, in->conf.https_port));
+	json_add(
+		ports, service_port(a, "https", service_port_of(in, gateway), in->conf.https_port));
 	if (routes_allow_http(in))
 		json_add(ports, service_port(a, "http", in->conf.http_port, in->conf.http_port));
 	if (in->conf.observability)

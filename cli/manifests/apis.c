@@ -5,9 +5,9 @@
 
 #include <string.h>
 
-#include "api-svc/expose/serving_pods.h"
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/pod/shutdown.h"
@@ -251,7 +251,7 @@ static void drain_check(struct api_checker *k)
 	struct inputs pods = k->in;
 	int drain_s;
 
-	pods.api = serving_pods_spec(&k->in, gateway);
+	pods.api = gateways_spec(&k->in, gateway);
 	drain_s = shutdown_of(&pods).drain_s;
 	if (timeout_ms > DEFAULT_TIMEOUT_S * 1000 && timeout_ms > (uint32_t)drain_s * 1000)
 		vec_add(k->r.a, &k->r.diagnostics->notes,
