@@ -4,6 +4,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/auth/jwt/token_cache.h"
+#include "gateway/core/auth/misplaced_key.h"
 #include "gateway/core/auth/permission.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
@@ -479,6 +480,7 @@ static bool any_entry_is_satisfied(struct decision *d)
 	if (best_rank != RANK_FORBIDDEN && best_rank != RANK_REVOKED && bearer_key_is_good(d, best))
 		return true;
 	*d->verdict = *best;
+	misplaced_key_explain(d);
 	return false;
 }
 

@@ -227,6 +227,34 @@ def callers_that_are_consumers_are_known_by_their_names(world, _):
 
 
 @pytest.mark.story
+def an_api_key_that_is_sent_as_a_token_is_told_its_place(world, _):
+    claims = CLAIMS | {"iss": "portal", "aud": "http://org.wso2.apimgt/apikey", "jti": "1"}
+    key = world.tokens.sign(claims)
+    forged = world.tokens.sign(claims | {"jti": "2"}).rsplit(".", 1)[0] + "." + key.rsplit(".", 1)[1]
+    gateway = serve(world, """paths:
+  /any: {get: {security: [staff: [], keys: []]}}
+  /key: {get: {security: [keys: []]}}
+  /token: {get: {security: [staff: []]}}
+  /jobs: {get: {security: [jobs: []]}}
+components: {securitySchemes: {keys: {type: apiKey, in: header, name: x-shop-key}}}
+""", files={"keys": api_keys(False)}, variables=portal_variables(world, "portal"))
+
+    def fault(path, token, **headers):
+        response = call(gateway, "/a" + path, {"Authorization": "Bearer " + token} | headers)
+        assert response.status == 401, response
+        return json.loads(response.body)["fault"]
+
+    for path, sent, remedy in (("/any", key, "in the header x-shop-key"), ("/key", key, "in the header x-shop-key"),
+                               ("/any", api_key(), "in the header x-shop-key"), ("/token", key, "does not accept such keys"),
+                               ("/jobs", key, "does not accept such keys")):
+        hint, ordinary = fault(path, sent), fault(path, forged)
+        assert hint["description"].endswith(remedy) and "API key" not in ordinary["description"], (hint, ordinary)
+        assert (hint["code"], hint["message"]) == (ordinary["code"], ordinary["message"])
+    assert "API key" not in fault("/any", key, **{"x-shop-key": "wrong"})["description"]
+    return gateway
+
+
+@pytest.mark.story
 def callers_with_a_key_of_the_portal_have_its_claims(world, _):
     def key_of(client):
         return world.tokens.sign(CLAIMS | {"iss": "portal", "aud": "http://org.wso2.apimgt/apikey", "client_id": client, "jti": client,
