@@ -108,9 +108,12 @@ static struct json *key_json(struct arena *a, const struct operations_source *fr
 	const struct key_location k = from->has_key_locations && op->n_key_locations > 0
 					      ? from->contract->key_locations[op->key_locations[0]]
 					      : scheme_key_location(s);
-
-	return json_format(a, "{'name':%s,'in':%s,'required':%b}", k.name,
+	struct json *json = json_format(a, "{'name':%s,'in':%s,'required':%b}", k.name,
 		k.in == KEY_IN_QUERY ? "query" : "header", op->key_too);
+
+	if (s->has_consumers)
+		json_set_bool(a, json, "consumersOnly", true);
+	return json;
 }
 
 static void set_security(struct arena *a, const struct operations_source *from,
@@ -127,7 +130,8 @@ static void set_security(struct arena *a, const struct operations_source *from,
 		const struct contract_scheme *s = &from->contract->schemes[op->schemes[i]];
 
 		json_add_str(a, auth_types, words[s->type]);
-		if (s->type == SCHEME_API_KEY)
+		/* A scheme that accepts the portal's keys is described in preference to others. */
+		if (s->type == SCHEME_API_KEY && (!s->has_consumers || !json_get(json, "apiKey")))
 			json_set(a, json, "apiKey", key_json(a, from, op, s));
 	}
 	json_set(a, json, "security", auth_types);

@@ -58,7 +58,7 @@ spec:
                 deprecated: {type: integer, format: int64, description: "When the API was deprecated, in Unix time."}
                 successor: {type: string, description: The PortalAPI in this namespace that replaces this one.}
                 sunset: {type: string, format: date, description: The day on which a deprecated API ends.}
-                category: {type: string, description: The heading under which the catalogue lists the API.}
+                category: {type: string, description: The category by which the catalogue sorts and filters the API.}
                 digest: {type: string, description: The digest of the gateway image that serves these operations.}
                 authHeader: {type: string, description: The header that carries tokens and passwords. Defaults to Authorization.}
                 errors: {type: string, description: The format of the gateway's errors. Defaults to wso2.}
@@ -168,6 +168,7 @@ spec:
                           name: {type: string, description: The name of the header or parameter.}
                           in: {type: string, enum: [header, query], description: The part of the request that carries the key.}
                           required: {type: boolean, description: Whether the key is required in addition to other credentials.}
+                          consumersOnly: {type: boolean, description: "The operation accepts only the keys of a Security's consumers, and none of the portal."}
                       open: {type: boolean, description: The gateway itself requires no credentials.}
                       signIn: {type: boolean, description: "Callers must have signed in at the API's authentication service, even if open is true."}
                 api: {type: string, description: The API object in this namespace whose gateway serves this entry.}

@@ -102,6 +102,24 @@ static void the_scopes_for_soap_are_listed_apart_from_other_alternatives(void **
 		"\"soapScopes\":[[\"read\",\"write\"],[\"admin\"]]");
 }
 
+static void keys_that_only_consumers_have_are_marked(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *security =
+		json_text(a, json_format(a, "{'type':'apikey','entries':[],'consumers':[]}"));
+
+	served_configure(s, "portal", "{}");
+	served_put(s, "Security", "jobs", "'spec':{}");
+	served_put(s, "Secret", "jobs-security",
+		arena_printf(a, "'data':{'security.json':'%s'}",
+			base64_encode(a, security, strlen(security))));
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(s, "{'security':['jobs']}");
+	served_settle(s);
+	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "\"consumersOnly\":true");
+}
+
 static void a_sandbox_backend_is_listed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -127,6 +145,7 @@ int main(void)
 		cmocka_unit_test(all_scopes_of_a_rule_are_listed_as_required),
 		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
 		cmocka_unit_test(the_scopes_for_soap_are_listed_apart_from_other_alternatives),
+		cmocka_unit_test(keys_that_only_consumers_have_are_marked),
 		cmocka_unit_test(a_sandbox_backend_is_listed),
 	};
 
