@@ -53,6 +53,25 @@ const char *site_qualifier(const struct txn *t, const struct entry *e)
 	return qualifier;
 }
 
+bool site_api_refuses_keys(const struct entry *e)
+{
+	bool has_consumers = false;
+
+	json_foreach (o, e->operations) {
+		const struct json *key = json_get(o, "apiKey");
+
+		if (key && !json_get_bool(key, "consumersOnly", false))
+			return false;
+		has_consumers |= key != NULL;
+	}
+	return has_consumers || (e->security.n > 0 && !vec_has_str(&e->security, "apiKey"));
+}
+
+bool site_api_takes_keys(const struct entry *e)
+{
+	return vec_has_str(&e->security, "apiKey") && !site_api_refuses_keys(e);
+}
+
 struct json *site_api_summary(struct txn *t, const struct entry *e)
 {
 	const char *qualifier = site_qualifier(t, e);
@@ -100,6 +119,18 @@ static struct json *versions_of(struct txn *t, const struct entry *api)
 					       e->id, e->version, lifecycle_name(e->state),
 					       site_qualifier(t, e)));
 	return list;
+}
+
+/* Returns the ids of the APIs that name this one as their successor. */
+static struct json *predecessors_of(struct txn *t, const struct entry *api)
+{
+	struct json *ids = json_array(t->arena);
+
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+		if (entry_is_deprecated(e) && catalog_successor(t->portal->catalog, e) == api &&
+			people_may_open(&t->caller, e))
+			json_add_str(t->arena, ids, e->id);
+	return ids;
 }
 
 /* Returns whether clients see the portal's generated certificate, which is its own CA. That
@@ -167,6 +198,7 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set(a, api, "policies", plans_names(a, e, &t->caller));
 	json_set(a, api, "plans", plans_offered(a, e, &t->caller));
 	json_set(a, api, "successor", site_successor(t, e));
+	json_set(a, api, "predecessors", predecessors_of(t, e));
 	json_set(a, api, "versions", versions_of(t, e));
 	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
 	json_set_str(a, api, "description", e->description);
@@ -178,6 +210,7 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set_str(a, api, "mcpPath", e->mcp_path);
 	json_set_str(a, api, "address", address.url);
 	json_set_bool(a, api, "selfSigned", address.is_self_signed);
+	json_set_bool(a, api, "takesPortalKeys", site_api_takes_keys(e));
 	json_set_bool(a, api, "approval", e->approval);
 	json_set_bool(a, api, "mayManage", caller_publishes(&t->caller, e->gateway));
 	if (e->api.name && sees_cluster(t, e))

@@ -16,6 +16,12 @@ bool site_lists(const struct txn *t, const struct entry *e);
  * open: its namespace, or more if that is not enough. Returns NULL if there is no such API. */
 const char *site_qualifier(const struct txn *t, const struct entry *e);
 
+/* Returns whether the API is known to refuse the portal's API keys at every operation. */
+bool site_api_refuses_keys(const struct entry *e);
+
+/* Returns whether the API is known to accept them. Neither is known of an import. */
+bool site_api_takes_keys(const struct entry *e);
+
 /* Returns an API without its operations, and with a shortened description. */
 struct json *site_api_summary(struct txn *t, const struct entry *e);
 

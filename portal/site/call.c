@@ -140,6 +140,8 @@ static struct json *response_headers(struct arena *a, const struct vec *lines)
 
 static void reply(struct txn *t, const struct txn_fetch *f)
 {
+	struct json *response;
+
 	if (f->status == 0) {
 		fault_reply(t, 502,
 			"no response within the limits of 5 seconds and 256 kB: the backend may be slow or "
@@ -147,9 +149,13 @@ static void reply(struct txn *t, const struct txn_fetch *f)
 			f->body);
 		return;
 	}
-	web_reply_json(t->arena, &t->response, 200,
-		json_format(t->arena, "{'status':%d,'ms':%d,'headers':%j,'body':%s}", f->status,
-			f->took_ms, response_headers(t->arena, &f->lines), f->body));
+	response = json_format(t->arena, "{'status':%d,'ms':%d,'headers':%j,'body':%s}", f->status,
+		f->took_ms, response_headers(t->arena, &f->lines), f->body);
+	/* A JSON string cannot hold every byte of a file. */
+	if (strlen(f->body) != f->body_n || !utf8_ok(f->body, f->body_n))
+		json_set_str(t->arena, response, "bodyBase64",
+			base64_encode(t->arena, f->body, f->body_n));
+	web_reply_json(t->arena, &t->response, 200, response);
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 

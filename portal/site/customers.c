@@ -11,6 +11,7 @@
 #include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/owner.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
@@ -28,6 +29,7 @@
 
 enum {
 	CUSTOMERS_PER_PART = 100,
+	MAX_TEAM_APPLICATIONS = 20, /* for each customer */
 };
 
 struct owner_set {
@@ -220,6 +222,29 @@ static void column_sum(
 			total_count(t->arena, customer, column, json_get_int(row, column, 0));
 }
 
+static void team_application_add(void *arg, const struct application *app)
+{
+	const struct subscription_list *all = arg;
+
+	if (json_len(all->list) < MAX_TEAM_APPLICATIONS)
+		json_add(all->list,
+			json_format(all->t->arena, "{'name':%s,'owner':%s,'id':%s}", app->name,
+				app->owner, all->t->caller.role == ROLE_ADMIN ? app->id : NULL));
+}
+
+/* Returns the applications of a person's teams, which a suspension of that person does not stop. */
+static struct json *team_applications(struct txn *t, const char *user)
+{
+	const struct binding b = binding_watched(t, t->arena, user);
+	const struct vec groups = binding_groups(t->arena, &b, (struct vec){ 0 });
+	struct subscription_list all = { t, json_array(t->arena) };
+
+	vec_foreach (const char *, group, &groups)
+		applications_each(t->portal->applications, owner_of_group(t->arena, group), "",
+			team_application_add, &all);
+	return all.list;
+}
+
 /* Responds even if the calls cannot be read, because a suspension must not depend on the bus. */
 static void page_reply(struct txn *t, const struct vec *owners, size_t total, const char *month)
 {
@@ -234,6 +259,8 @@ static void page_reply(struct txn *t, const struct vec *owners, size_t total, co
 	vec_foreach (const char *, owner, owners) {
 		struct json *customer = customer_view(t, owner);
 
+		if (caller_publishes_all(&t->caller))
+			json_set(a, customer, "teamApplications", team_applications(t, owner));
 		if (totals) {
 			column_sum(t, customer, &rows, "calls");
 			column_sum(t, customer, &rows, "succeeded");

@@ -1,5 +1,7 @@
 /* The handlers for the page that shows an application and its keys. These handlers return a secret
  * only once, when it is created. */
+#include <string.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -16,6 +18,7 @@
 #include "portal/rest/listed.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
+#include "portal/token/claims.h"
 #include "portal/token/client.h"
 #include "portal/token/coverage.h"
 #include "portal/token/longkey.h"
@@ -29,12 +32,6 @@ enum {
 	MAX_APPLICATIONS = 50, /* in one dialog */
 };
 
-/* Returns whether the API is known to accept only other credentials. */
-static bool api_refuses_keys(const struct entry *e)
-{
-	return e->security.n > 0 && !vec_has_str(&e->security, "apiKey");
-}
-
 /* Describes an API key, with the APIs that accept it through an active subscription. A publisher's
  * view has only the APIs that this publisher manages. */
 static struct json *api_key_json(
@@ -47,7 +44,7 @@ static struct json *api_key_json(
 	vec_foreach (const struct subscription *, s, &covered) {
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 
-		if (e && !api_refuses_keys(e) && subscription_grants(app, s, e, k->type) &&
+		if (e && !site_api_refuses_keys(e) && subscription_grants(app, s, e, k->type) &&
 			(!is_publisher || caller_publishes(&t->caller, e->gateway)))
 			json_add(apis,
 				json_format(a,
@@ -92,6 +89,29 @@ static bool api_lacks_sandbox(const struct entry *e)
 	return e->api.name && e->operations;
 }
 
+/* Returns the API's scopes that no token of the application gets, because they need a group. */
+static struct json *withheld_scopes(struct txn *t, struct application app, const struct entry *e)
+{
+	struct arena *a = t->arena;
+	struct subscribed subscribed = { .api = e };
+	struct json *names = json_array(a);
+	struct vec apis = { 0 };
+
+	/* The first secret determines the groups, so this copy of the application gets one. */
+	if (!app.keys[KEY_PRODUCTION].exists)
+		(void)key_prepare(t, &app, KEY_PRODUCTION);
+	vec_add(a, &apis, &subscribed);
+	json_foreach (scope, e->scopes) {
+		const char *name = json_get_str(scope, "name");
+		const char *granted = claims_scope(t, &app, KEY_PRODUCTION, &apis, name);
+
+		if (name &&
+			!strstr(arena_printf(a, " %s ", granted), arena_printf(a, " %s ", name)))
+			json_add_str(a, names, name);
+	}
+	return names;
+}
+
 static struct json *subscriptions_json(struct txn *t, const struct application *app)
 {
 	struct json *list = json_array(t->arena);
@@ -103,17 +123,18 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 			json_add(list,
 				json_format(t->arena,
 					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
-					"'formerPolicy':%s,'reason':%s,'decision':%j,"
+					"'formerPolicy':%s,'reason':%s,'decision':%j,'withheldScopes':%j,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
-					"'plans':%j,'successor':%j,'qualifier':%s,'lacksSandbox':%b}}",
+					"'plans':%j,'successor':%j,'qualifier':%s,'lacksSandbox':%b,'takesPortalKeys':%b}}",
 					s->id, s->status, s->policy, s->requested_policy,
 					s->policy_changed_s, s->since_s, s->former_policy,
 					s->reason, plan_decision_json(t->arena, &s->decision),
-					e->id, e->title, e->version, lifecycle_name(e->state),
-					e->sunset_s, json_of_texts(t->arena, &e->security),
+					withheld_scopes(t, *app, e), e->id, e->title, e->version,
+					lifecycle_name(e->state), e->sunset_s,
+					json_of_texts(t->arena, &e->security),
 					plans_offered(t->arena, e, &t->caller),
 					site_successor(t, e), site_qualifier(t, e),
-					api_lacks_sandbox(e)));
+					api_lacks_sandbox(e), site_api_takes_keys(e)));
 	}
 	return list;
 }

@@ -1,19 +1,23 @@
 /* The catalogue and its search. */
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/rest/page.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/site/rank.h"
 
 enum {
 	MAX_APIS = 60,
+	MAX_PREVIEWED_APIS = 6,	  /* a longer catalogue has no room for operations */
 	MAX_OPERATIONS = 5,	  /* for each API */
 	MAX_API_OPERATIONS = 200, /* in a search within one API */
 };
@@ -26,6 +30,24 @@ struct hit {
 	const struct json *operation;
 	const char *category; /* the primary sort key, or NULL */
 };
+
+static bool api_accepts_subscribers(const struct entry *e)
+{
+	return e->state == STATE_PUBLISHED || e->state == STATE_PROTOTYPED;
+}
+
+/* Orders APIs by title. Among the versions of one API, those that accept subscribers come first,
+ * and then the newest. */
+static int api_compare(const struct entry *a, const struct entry *b)
+{
+	const int by_title = strcasecmp(a->title, b->title);
+
+	if (by_title != 0)
+		return by_title;
+	if (api_accepts_subscribers(a) != api_accepts_subscribers(b))
+		return api_accepts_subscribers(a) ? -1 : 1;
+	return strverscmp(b->version, a->version);
+}
 
 static int hit_compare(const void *x, const void *y)
 {
@@ -42,6 +64,8 @@ static int hit_compare(const void *x, const void *y)
 	}
 	if (a->match.score != b->match.score)
 		return b->match.score - a->match.score;
+	if (a->api && api_compare(a->api, b->api) != 0)
+		return api_compare(a->api, b->api);
 	return (a->position > b->position) - (a->position < b->position);
 }
 
@@ -99,19 +123,49 @@ static void operations_set(struct arena *a, struct json *api, const struct rank_
 	json_set_int(a, api, "matches", (int64_t)hits.n);
 }
 
-/* Returns the API's own score plus the score of its best operation. */
-static int api_score(const struct rank_query *q, const struct entry *e)
+/* Scores the section on authentication that the pages generate for each API. It is ranked like an
+ * operation with the words that people search for. */
+static int authentication_score(struct arena *a, const struct rank_query *q, const struct entry *e)
 {
-	int best = 0;
+	const struct json *section = json_format(a, "{'description':%s}",
+		"authentication authenticate authorization credentials API key apikey access token "
+		"bearer OAuth client secret scopes 401 unauthorized");
+
+	return e->api.name ? rank_operation(q, e, section).score : 0;
+}
+
+/* Returns the API's own score plus the score of its best operation or section. */
+static int api_score(struct arena *a, const struct rank_query *q, const struct entry *e)
+{
+	int best;
 
 	if (q->n == 0)
 		return rank_api(q, e);
+	best = authentication_score(a, q, e);
 	json_foreach (o, e->operations) {
 		const int score = rank_operation(q, e, o).score;
 
 		best = score > best ? score : best;
 	}
 	return best + rank_api(q, e);
+}
+
+/* Lowers the score of each version that accepts no subscribers to that of the best matching version
+ * that does, so that it never comes first. */
+static void closed_versions_demote(const struct vec *hits)
+{
+	vec_foreach (struct hit *, closed, hits) {
+		int best = 0;
+
+		if (api_accepts_subscribers(closed->api))
+			continue;
+		vec_foreach (const struct hit *, other, hits)
+			if (other->match.score > best && api_accepts_subscribers(other->api) &&
+				str_eq(other->api->title, closed->api->title))
+				best = other->match.score;
+		if (best > 0 && best < closed->match.score)
+			closed->match.score = best;
+	}
 }
 
 /* Returns the matching APIs, best first. Also counts the matches in each category, before the
@@ -128,7 +182,7 @@ static struct vec apis_find(struct txn *t, const struct rank_query *q, struct js
 
 		if (!site_lists(t, e) || (!str_empty(id) && !entry_has_id(e, id)))
 			continue;
-		hit.match.score = api_score(q, e);
+		hit.match.score = api_score(t->arena, q, e);
 		if (hit.match.score == 0)
 			continue;
 		if (e->category)
@@ -137,8 +191,31 @@ static struct vec apis_find(struct txn *t, const struct rank_query *q, struct js
 		if (str_empty(category) || str_eq(category, e->category))
 			hits_add(t->arena, &hits, hit);
 	}
+	closed_versions_demote(&hits);
 	hits_sort(&hits);
 	return hits;
+}
+
+/* Returns the first plan that the caller gets without an approval, or NULL. */
+static struct json *instant_plan(struct txn *t, const struct entry *e)
+{
+	json_foreach (plan, plans_offered(t->arena, e, &t->caller))
+		if (!json_get_bool(plan, "approval", false))
+			return json_dup(t->arena, plan);
+	return NULL;
+}
+
+/* Returns the API's first operations, for its card. */
+static struct json *preview_json(struct arena *a, const struct entry *e)
+{
+	struct json *list = json_array(a);
+
+	json_foreach (o, e->operations) {
+		if (json_len(list) == MAX_OPERATIONS)
+			break;
+		json_add(list, site_operation(a, o));
+	}
+	return list;
 }
 
 void site_search(struct txn *t)
@@ -149,15 +226,23 @@ void site_search(struct txn *t)
 	struct json *categories = json_object(a);
 	struct vec hits = apis_find(t, &q, categories);
 	struct json *list = json_array(a);
+	struct page page;
 
+	if (!page_read(t, &page))
+		return;
 	if (hits.n == 0 && rank_query_allow_typos(&q))
 		hits = apis_find(t, &q, categories);
-	for (size_t i = 0; i < hits.n && i < MAX_APIS; i++) {
+	for (size_t i = page.offset; i < hits.n && i - page.offset < MAX_APIS; i++) {
 		const struct hit *hit = hits.at[i];
 		struct json *api = site_api_summary(t, hit->api);
 
 		operations_set(
 			a, api, &q, hit->api, is_within_api ? MAX_API_OPERATIONS : MAX_OPERATIONS);
+		json_set_bool(a, api, "authentication", authentication_score(a, &q, hit->api) > 0);
+		json_set_int(a, api, "operationCount", (int64_t)json_len(hit->api->operations));
+		json_set(a, api, "plan", instant_plan(t, hit->api));
+		if (q.n == 0 && hits.n <= MAX_PREVIEWED_APIS)
+			json_set(a, api, "preview", preview_json(a, hit->api));
 		json_add(list, api);
 	}
 	web_reply_json(a, &t->response, 200,

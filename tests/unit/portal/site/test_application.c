@@ -41,6 +41,8 @@ static void api_key_is_listed_only_at_apis_that_accept_it(void **state)
 	const char *both = subscribe(s, app, "Both", ",'security':['jwt','apiKey']");
 	const struct json *apis;
 
+	subscribe(s, app, "Consumers",
+		",'security':['apiKey'],'operations':[{'path':'/a','apiKey':{'consumersOnly':true}}]");
 	ask(s, "POST",
 		arena_printf(s->a, STORE "/applications/%s/api-keys/PRODUCTION/generate", app),
 		"{}");
@@ -74,10 +76,23 @@ static void api_is_marked_if_it_refuses_all_sandbox_keys(void **state)
 	}
 }
 
+static void scopes_that_need_a_group_are_named(void **state)
+{
+	struct scene *s = *state;
+	const char *app = create(s);
+
+	subscribe(s, app, "Shop",
+		",'scopes':[{'name':'read'},{'name':'refund','roles':['finance']}]");
+	assert_string_equal(json_text(s->a, json_get(json_first(shown(s, app, "subscriptions")),
+						    "withheldScopes")),
+		"[\"refund\"]");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(api_key_is_listed_only_at_apis_that_accept_it),
+		SCENE_TEST(scopes_that_need_a_group_are_named),
 		SCENE_TEST(api_is_marked_if_it_refuses_all_sandbox_keys),
 	};
 

@@ -143,6 +143,52 @@ static void catalogue_is_ordered_and_filtered_by_category(void **state)
 	assert_null(first_api(s));
 }
 
+static void put_parcels(
+	struct scene *s, const char *version, const char *state, const char *summary)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+		       "'name':'%s'},'spec':{'title':'Parcels','version':'%s','context':'/%s','api':'%s',"
+		       "'state':'%s','operations':[{'method':'GET','path':'/parcels','summary':'%s'}]}}",
+		       version, version, version, version, state, summary));
+}
+
+static void search_prefers_the_newest_version_that_accepts_subscribers(void **state)
+{
+	struct scene *s = *state;
+
+	put_parcels(s, "v1", "DEPRECATED", "Track");
+	put_parcels(s, "v2", "PUBLISHED", "Track one parcel");
+	put_parcels(s, "v10", "PUBLISHED", "Track one parcel");
+	put_parcels(s, "v11", "DEPRECATED", "Track one parcel");
+	assert_true(str_starts(found(s, "track"), "Parcels: GET /parcels"));
+	assert_string_equal(json_get_str(first_api(s), "version"), "v10");
+}
+
+static void search_finds_the_section_on_authentication(void **state)
+{
+	struct scene *s = *state;
+
+	assert_string_equal(found(s, "store authentication"), "Store:");
+	assert_true(json_get_bool(first_api(s), "authentication", false));
+	assert_string_equal(found(s, "api key"), "Store:");
+	assert_string_equal(found(s, "store"), "Store:");
+	assert_false(json_get_bool(first_api(s), "authentication", true));
+}
+
+static void catalogue_has_pages_and_the_figures_of_its_cards(void **state)
+{
+	struct scene *s = *state;
+
+	put_hooks(s);
+	assert_string_equal(found(s, ""), "Admin:Store:");
+	web_add(s->a, &s->request.query, "offset", "1");
+	assert_string_equal(json_get_str(first_api(s), "title"), "Store");
+	assert_int_equal(json_get_int(first_api(s), "operationCount", 0), 3);
+	assert_int_equal(json_len(json_get(first_api(s), "preview")), 3);
+	assert_string_equal(json_get_str(json_get(first_api(s), "plan"), "name"), "Unlimited");
+}
+
 static void only_publishers_see_namespaces_and_digests(void **state)
 {
 	struct scene *s = *state;
@@ -340,6 +386,9 @@ int main(void)
 		a_test(search_prefers_whole_summaries_and_tolerates_typos),
 		a_test(search_finds_tags_and_fields),
 		a_test(catalogue_is_ordered_and_filtered_by_category),
+		a_test(search_prefers_the_newest_version_that_accepts_subscribers),
+		a_test(search_finds_the_section_on_authentication),
+		a_test(catalogue_has_pages_and_the_figures_of_its_cards),
 		a_test(only_publishers_see_namespaces_and_digests),
 		a_test(markdown_lists_every_scope_of_an_operation),
 		a_test(markdown_keeps_variants_apart),
