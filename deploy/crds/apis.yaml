@@ -814,7 +814,7 @@ spec:
                         The end date of a deprecated API, such as "2027-06-30". Responses announce it in the Sunset header.
                     category:
                       type: string
-                      description: The heading under which the catalogue lists the API, such as "Payments".
+                      description: The category by which the catalogue sorts and filters the API, such as "Payments".
             status:
               type: object
               description: The observed state. Only the operator writes it.

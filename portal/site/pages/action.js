@@ -15,7 +15,7 @@ export async function registrationLink(style) {
 }
 
 // A disabled button would lose the keyboard's focus, so a second press is ignored instead.
-function guarded(act, outcome) {
+export function guarded(act, outcome) {
 	return async event => {
 		const control = event.currentTarget
 		event.preventDefault()
@@ -33,22 +33,26 @@ function guarded(act, outcome) {
 }
 
 // Asks in a dialog, and runs act there, so that a refusal appears beside the input. Resolves when the dialog closes.
-export function confirmation(verb, content, act) {
+// style 'danger' marks an action that stops calls or cannot be undone.
+export function confirmation(verb, content, act, style = '') {
 	const cancel = el('button', {type: 'button', autofocus: true, onclick: () => element.close()}, 'Cancel')
-	const element = dialog(verb, {}, form([content, cancel], verb, async () => {
+	const element = dialog(verb, {class: style}, form(content, verb, async () => {
 		await act()
 		element.close()
-	}, 'confirmation'))
+	}, 'confirmation', cancel))
 	return new Promise(done => element.addEventListener('close', () => done()))
 }
 
-// act may return what to show. question: asked first.
-export function button(text, act, question) {
+// act may return what to show. A question is asked first, and style is the button's class.
+export function button(text, act, {question, style} = {}) {
 	const outcome = el('div', {class: 'outcome'})
-	return [el('button', {type: 'button', onclick: guarded(() => question ? confirmation(text, el('p', {}, question), act) : act(), outcome)}, text), outcome]
+	return [el('button', {type: 'button', class: style, onclick: guarded(() => question ? confirmation(text, el('p', {}, question), act, style) : act(), outcome)}, text), outcome]
 }
 
-export function form(fields, text, act, style) {
+// A form with a cancel button is in a dialog, where the refusal belongs above the buttons.
+export function form(fields, text, act, style, cancel) {
 	const outcome = el('div', {'aria-live': 'polite'})
-	return [el('form', {class: style, onsubmit: guarded(act, outcome)}, fields, el('button', {class: 'main'}, text)), outcome]
+	const submit = el('button', {class: 'main'}, text)
+	const element = el('form', {class: style, onsubmit: guarded(act, outcome)}, fields, cancel ? [outcome, el('div', {class: 'buttons'}, cancel, submit)] : submit)
+	return cancel ? element : [element, outcome]
 }

@@ -1,10 +1,15 @@
 // The applications of a person and of the person's teams.
 import {form} from './action.js'
-import {el, show, soft} from './dom.js'
+import {el, initialsIcon, show} from './dom.js'
+import {settingsBox} from './page-tabs.js'
 import {getAll, person, signInLink, store} from './server.js'
 import {createApplication, groupOf, ownerFields} from './team.js'
 import {suspensionNews} from './upgrade.js'
 import {counted} from './words.js'
+
+const card = ({applicationId, name, owner, subscriptionCount}) => el('li', {}, el('div', {class: 'name'}, initialsIcon(name), el('div', {},
+	el('h2', {}, el('a', {href: `/devportal/applications/${applicationId}`}, name)),
+	el('div', {class: 'soft'}, groupOf(owner) && `Team ${groupOf(owner)} · `, `Subscribed to ${counted(subscriptionCount, 'API')}`))))
 
 export async function applicationsPage(main) {
 	const heading = [el('h1', {}, 'Applications'), el('p', {}, 'An application has the keys with which your program calls APIs, and shows how its calls went.')]
@@ -17,12 +22,9 @@ export async function applicationsPage(main) {
 	const name = el('input', {required: true, maxlength: 70})
 	const fields = ownerFields(who)
 	show(main, heading, suspensionNews(who),
-		all.length ? el('ul', {class: 'apis'}, all.map(application => el('li', {},
-			el('h2', {}, el('a', {href: `/devportal/applications/${application.applicationId}`}, application.name)), soft(`Subscribed to ${counted(application.subscriptionCount, 'API')}`),
-			groupOf(application.owner) && el('div', {}, el('span', {class: 'mark'}, `Team ${groupOf(application.owner)}`)))))
-			: el('p', {class: 'panel'}, 'You have none yet. ', el('a', {href: '/devportal/'}, 'Find an API'), ' and press “Get a key”: it makes one.'),
-		el('h2', {}, 'New application'),
-		form([el('label', {}, 'Name', name), fields.labels], 'Create',
-			async () => location.assign(`/devportal/applications/${await createApplication({name: name.value.trim(), ...fields.read()})}`), 'row'))
+		all.length ? el('ul', {class: 'apis'}, all.map(card))
+			: el('p', {class: 'blank'}, 'You have none yet. ', el('a', {href: '/devportal/'}, 'Find an API'), ' and press “Get a key”: it makes one.'),
+		settingsBox('New application', form([el('label', {}, 'Name', name), fields.labels], 'Create',
+			async () => location.assign(`/devportal/applications/${await createApplication({name: name.value.trim(), ...fields.read()})}`), 'row')))
 	return 'Applications'
 }

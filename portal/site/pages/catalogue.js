@@ -1,29 +1,52 @@
-// The first page: the company's welcome, and the APIs by category.
-import {registrationLink} from './action.js'
+// The first page: the company's welcome, and a card for each API.
+import {button, registrationLink} from './action.js'
 import {brand, brandLinks} from './brand.js'
-import {el, show} from './dom.js'
+import {el, initialsIcon, show} from './dom.js'
 import {lead, markdown} from './markdown.js'
-import {countText, resultsView, searchBox} from './search.js'
+import {planLimit} from './plans.js'
+import {countText, find, operationItem, resultsView, searchBox} from './search.js'
 import {person, signInLink} from './server.js'
-import {newestFirst, stateMark, versionText} from './words.js'
+import {counted, newestFirst, stateMark, versionText} from './words.js'
 
 const WELCOME = '# Find an API\nRead its reference, get a key, and send your first request from the page.'
 
-// The title leads to the newest version that takes subscribers.
-function card(versions, level) {
-	const api = versions.sort(newestFirst).find(({state}) => state === 'PUBLISHED') ?? versions[0]
-	return el('li', {},
-		el(level, {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
-		el('p', {class: 'soft'}, lead(api.description)),
-		el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(version =>
-			el('li', {}, el('a', {class: 'mark', href: `/devportal/apis/${version.id}`}, versionText(version).replace(/^\d+(?=$| \()/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
+function versionLink(version) {
+	const name = versionText(version).replace(/^\d+(?=$| \()/, 'Version $&') || 'no version'
+	const state = stateMark(version)
+	return el('li', {}, el('a', {class: state?.className ?? 'mark', href: `/devportal/apis/${version.id}`}, name, state && ` · ${state.textContent}`))
 }
 
-function cards(apis) {
-	const hasCategories = apis.some(api => api.category)
-	const groups = Map.groupBy(Map.groupBy(apis, api => api.title).values(), versions => versions.find(api => api.category)?.category ?? 'Other APIs')
-	return [...groups].map(([category, all]) => [hasCategories && el('h2', {}, category),
-		el('ul', {class: 'apis'}, all.map(versions => card(versions, hasCategories ? 'h3' : 'h2')))])
+// The title leads to the newest version that takes subscribers.
+function card(versions) {
+	const api = versions.sort(newestFirst).find(({state}) => state === 'PUBLISHED') ?? versions[0]
+	const {plan, operationCount, preview} = api
+	const category = versions.find(api => api.category)?.category
+	return el('li', {},
+		el('div', {class: 'name'}, initialsIcon(api.title), el('div', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
+			el('div', {class: 'soft'}, [category, operationCount > 0 && counted(operationCount, 'operation')].filter(Boolean).join(' · ')))),
+		el('p', {class: 'soft'}, lead(api.description)),
+		preview?.length > 0 && el('ul', {class: 'found'}, preview.map(operation => operationItem(api, operation))),
+		el('div', {class: 'offer'}, el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(versionLink)),
+			plan?.limit && el('div', {class: 'soft'}, el('strong', {}, plan.title ?? plan.name), ` ${planLimit(plan)}`)))
+}
+
+// One grid. A response has only the first APIs, so a button loads further ones.
+function cards({apis, total}, category) {
+	const grid = el('ul', {class: 'apis'})
+	const more = el('div', {class: 'more'}, button('Show more APIs', async () => {
+		const n = grid.children.length
+		const next = await find({category, offset: apis.length})
+		apis.push(...next.apis)
+		total = next.total
+		fill()
+		grid.children[n]?.querySelector('a').focus()
+	}))
+	function fill() {
+		show(grid, [...Map.groupBy(apis, api => api.title).values()].map(card))
+		more.hidden = apis.length >= total
+	}
+	fill()
+	return [grid, more]
 }
 
 function categoryLinks({categories}, chosen) {
@@ -51,7 +74,7 @@ async function finder() {
 			history.replaceState(null, '', q ? `?q=${encodeURIComponent(q)}` : location.pathname)
 		}
 		if (q) return [await countText(found, q), resultsView(found, q)]
-		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis)]] : ['', await empty(await person())]
+		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found, category)]] : ['', await empty(await person())]
 	})
 	await box.update({category})
 	return box.element

@@ -5,7 +5,7 @@ import {reasonField} from './plans.js'
 import {requirePublisher} from './publisher.js'
 import {ask, get, isGlobalPublisher, portal} from './server.js'
 import {applicationLink, ownerCell, reasonView} from './subscribers.js'
-import {ownerText} from './team.js'
+import {groupOf, ownerText} from './team.js'
 import {apiText, day, SUBSCRIPTION_STATES} from './words.js'
 
 const PAGE_ROWS = 50
@@ -19,20 +19,27 @@ function monthOption(monthsAgo) {
 }
 
 const plansCell = subscriptions => subscriptions.length ? el('ul', {}, subscriptions.map(({api, title, version, qualifier, plan, planTitle, application, applicationId, status}) =>
-	el('li', {}, el('a', {href: `/devportal/publisher/${api}`}, apiText({title, version, qualifier})), `: ${planTitle ?? plan}`,
+	el('li', {}, el('a', {href: `/devportal/publisher/${api}/subscribers`}, apiText({title, version, qualifier})), `: ${planTitle ?? plan}`,
 		el('div', {class: 'soft'}, applicationLink(application, applicationId), status !== 'UNBLOCKED' && ` (${SUBSCRIPTION_STATES[status]})`)))) : '–'
 
 const stateCell = suspension => suspension ? [el('span', {class: 'mark warn'}, 'Suspended'),
-	el('div', {class: 'soft'}, `by ${suspension.user} on ${day(Date.parse(suspension.since) / 1000)}`), reasonView(suspension.reason)] : 'Active'
+	el('div', {class: 'soft'}, `by ${suspension.user} on ${day(Date.parse(suspension.since) / 1000)}`), reasonView(suspension.reason)] : el('span', {class: 'mark good'}, 'Active')
 
-function suspensionButton({owner, suspension}, again) {
+// A suspension follows the owner, so it does not stop the applications of a person's teams.
+const teamsWarning = applications => applications.length > 0 && el('div', {class: 'panel warn'},
+	el('p', {}, el('strong', {}, 'These applications of their teams keep working.'), ' Replace the keys and secrets that this person knows.'),
+	el('ul', {}, applications.map(({name, owner, id}) => el('li', {}, applicationLink(name, id), ` (${ownerText(owner)})`))))
+
+function suspensionButton({owner, suspension, teamApplications}, again) {
 	if (suspension) return button('Resume', () => ask('POST', portal('/customers/resume'), {owner}).then(again))
 	return button('Suspend', () => {
 		const reason = reasonField('Reason, which the customer reads')
 		return confirmation('Suspend', [el('h2', {}, `Suspend ${ownerText(owner)}?`),
-			el('p', {}, 'All APIs refuse their keys and tokens within 5 seconds, and a person also loses their roles and teams in the portal. Everything works again when you resume.'), reason.view],
-		() => ask('POST', portal('/customers/suspend'), {owner, reason: reason.read()}).then(again))
-	})
+			el('p', {}, 'All APIs refuse the keys and tokens of their own applications within 5 seconds.', !groupOf(owner) && ' They also lose their roles and teams in the portal.', ' Everything works again when you resume.'),
+			el('p', {}, 'If an administrator transfers one of these applications in the meantime, its keys, secrets and tokens are revoked, unless the administrator chooses to keep them.'),
+			teamsWarning(teamApplications), reason.view],
+		() => ask('POST', portal('/customers/suspend'), {owner, reason: reason.read()}).then(again), 'danger')
+	}, {style: 'danger'})
 }
 
 export async function customersPage(main) {

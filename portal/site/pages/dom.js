@@ -52,6 +52,17 @@ export function select(properties, options, chosen) {
 	return el('select', properties, options.map(([value, text]) => el('option', {value, selected: value === chosen}, text)))
 }
 
+// A radio button in a frame, with room for a description.
+export const choiceCard = (properties, ...content) => el('label', {}, el('input', {type: 'radio', ...properties}), el('div', {}, content))
+
+// The initials of the title, on a colour that depends only on the title.
+export function initialsIcon(title) {
+	const words = title.match(/[\p{L}\p{N}]+/gu) ?? ['API']
+	const element = el('span', {class: 'icon', 'aria-hidden': 'true'}, words.slice(0, 2).map(word => [...word][0].toUpperCase()))
+	element.style.setProperty('--hue', [...title].reduce((hue, letter) => (hue * 31 + letter.codePointAt(0)) % 360, 0))
+	return element
+}
+
 export const soft = (...children) => el('p', {class: 'soft'}, children)
 
 // make() is called when it is first opened: by the user, or at once by expand().
@@ -81,7 +92,7 @@ export function tabs(label, views, chosen = views[0][0]) {
 
 // A modal dialog, which is removed when it closes.
 export function dialog(name, properties, ...children) {
-	const element = el('dialog', {...properties, 'aria-label': name, onclose: () => element.remove(), onmousedown: event => event.target === element && element.close()}, el('div', {}, children))
+	const element = el('dialog', {'aria-label': name, onclose: () => element.remove(), onmousedown: event => event.target === element && element.close(), ...properties}, el('div', {}, children))
 	document.body.append(element)
 	element.showModal()
 	return element

@@ -7,7 +7,7 @@ import {ownerText} from './team.js'
 import {counted} from './words.js'
 
 // A join changes the state, settings and subscribers, so the whole page is loaded again.
-const open = id => location.assign(`/devportal/publisher/${id}`)
+const open = id => location.assign(`/devportal/publisher/${id}/settings`)
 
 // The import's namesakes come first, followed by the other running APIs.
 async function choiceForm(id, candidates) {
@@ -33,14 +33,13 @@ async function undo(path, gateway) {
 		: 'All subscriptions remain with the API, and no key or token is revoked.'
 	return confirmation('Undo the join', [el('p', {}, `Separate the import from ${gateway}? ${effect}`), applications.map(applicationEffects),
 		total > applications.length && el('p', {}, `This list omits ${counted(total - applications.length, 'application')}.`)],
-	async () => open((await ask('DELETE', path)).import))
+	async () => open((await ask('DELETE', path)).import), 'danger')
 }
 
 export async function joinView(id) {
 	const path = portal(`/apis/${id}/join`)
 	const {state, gateway, reason, candidates} = await get(path)
 	if (state === 'none') return null
-	return [el('h2', {}, 'Import'),
-		el('p', {class: state === 'undecided' && 'panel warn'}, reason ?? `The import has joined the API ${gateway}.`),
-		gateway ? button('Undo the join', () => undo(path, gateway)) : await choiceForm(id, candidates)]
+	return [el('p', {class: state === 'undecided' && 'panel warn'}, reason ?? `The import has joined the API ${gateway}.`),
+		gateway ? button('Undo the join', () => undo(path, gateway), {style: 'danger'}) : await choiceForm(id, candidates)]
 }

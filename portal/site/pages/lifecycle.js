@@ -82,7 +82,10 @@ function deprecationView(api, again) {
 const imageWarning = ({imageWarnings}) => imageWarnings?.length > 0 &&
 	el('p', {}, el('strong', {}, 'The gateway runs an older image.'), ` ${imageWarnings.join(' ')} Ask the API's team to build the image again.`)
 
-export function stateView(api, {availableTransitions}, subscribers, again) {
+const stopsCalls = ({targetState}) => ['BLOCKED', 'RETIRED'].includes(targetState)
+
+// Returns {state, stop}. stop has the changes after which calls are refused, and is null if none is possible.
+export function stateViews(api, {availableTransitions}, subscribers, again) {
 	const isDeprecated = api.state === 'DEPRECATED'
 	const change = ({event, targetState}) => async () => {
 		const [verb, meaning] = STATES[targetState]
@@ -92,10 +95,13 @@ export function stateView(api, {availableTransitions}, subscribers, again) {
 		return confirmation(verb, [el('h2', {}, `${verb} ${apiText(api)}?`), el('p', {}, meaning), imageWarning(api), deprecation?.fields, affected], async () => {
 			await deprecation?.save()
 			await act()
-		})
+		}, stopsCalls({targetState}) ? 'danger' : '')
 	}
 	const verbOf = ({targetState}) => isDeprecated && targetState === 'PUBLISHED' ? 'Undo the deprecation' : STATES[targetState][0]
 	const steps = Object.keys(STATES).map(state => state !== api.state && availableTransitions.find(step => step.targetState === state)).filter(Boolean)
 	const [details, edit] = isDeprecated ? deprecationView(api, again) : []
-	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), imageWarning(api), details, el('div', {class: 'row'}, edit, steps.map(step => button(verbOf(step), change(step))))]
+	const stopView = step => [soft(STATES[step.targetState][1]), button(verbOf(step), change(step), {style: 'danger'})]
+	return {stop: steps.some(stopsCalls) ? steps.filter(stopsCalls).map(stopView) : null,
+		state: [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), imageWarning(api), details,
+			el('div', {class: 'row'}, edit, steps.filter(step => !stopsCalls(step)).map(step => button(verbOf(step), change(step))))]}
 }

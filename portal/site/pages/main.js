@@ -8,6 +8,11 @@ import {get, isPublisher, person, portal, signInLink} from './server.js'
 
 const later = (file, name) => async (...given) => (await import(file))[name](...given)
 
+function unknownPage(main) {
+	show(main, el('h1', {}, 'There is no page at this address'), el('p', {}, 'Check the address, or ', el('a', {href: '/devportal/'}, 'find an API'), ' in the catalogue.'))
+	return 'Page not found'
+}
+
 // [address, its link in the navigation, page]. A page fills an element and returns its title.
 // A page with several views returns a function instead, which shows the view of the current address and returns the title.
 const pages = [
@@ -18,7 +23,8 @@ const pages = [
 	[/^\/devportal\/publisher\/([^/]+)/, 'Manage', later('./manage.js', 'managePage')],
 	[/^\/devportal\/publisher/, 'Manage', later('./publisher.js', 'publisherPage')],
 	[/^\/devportal\/customers/, 'Customers', later('./customers.js', 'customersPage')],
-	[/^\/devportal/, 'APIs', cataloguePage],
+	[/^\/devportal(\/(apis|api-groups|home|search|index\.html))?\/?$/, 'APIs', cataloguePage],
+	[/^/, null, unknownPage],
 ]
 const main = document.getElementById('main')
 let current = {} // {prefix, view} of a page with views
@@ -66,7 +72,8 @@ async function load(page, [prefix, ...parameters]) {
 async function open() {
 	const [pattern, section, page] = pages.find(([pattern]) => pattern.test(location.pathname))
 	const match = location.pathname.match(pattern)
-	for (const link of document.querySelectorAll('header nav a')) link.setAttribute('aria-current', link.firstChild.textContent === section && 'page')
+	for (const link of document.querySelectorAll('body > header nav a')) link.setAttribute('aria-current', link.firstChild.textContent === section && 'page')
+	for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close()
 	showPerson()
 	if (current.prefix === match[0]) setTitle(current.view())
 	else await load(page, match)
@@ -78,13 +85,12 @@ document.addEventListener('click', event => {
 	const link = event.target.closest?.('a[href^="/devportal"], a.skip')
 	if (!link || event.button || event.metaKey || event.ctrlKey || event.shiftKey) return
 	event.preventDefault()
-	document.querySelector('dialog[open]')?.close()
 	if (!link.matches('.skip')) {
 		history.pushState(null, '', link.href)
 		scrollTo(0, 0)
 		open()
 	}
-	(main.querySelector('.view') ?? main).focus({preventScroll: true})
+	if (!link.closest('.page-tabs')) (main.querySelector('.view') ?? main).focus({preventScroll: true})
 })
 document.addEventListener('keydown', event => {
 	const isShortcut = event.ctrlKey || event.metaKey ? event.key === 'k' : event.key === '/' && !event.target.matches('input, textarea, select')

@@ -1,8 +1,9 @@
 // One API for its publisher: state, access, plans, subscribers, usage, and what a change would break.
 import {form} from './action.js'
-import {el, select, show, soft, table} from './dom.js'
+import {el, lazyDetails, select, show, soft, table} from './dom.js'
 import {joinView} from './join.js'
-import {stateView} from './lifecycle.js'
+import {stateViews} from './lifecycle.js'
+import {backLink, pageTabs, settingsBox} from './page-tabs.js'
 import {requirePublisher} from './publisher.js'
 import {ask, get, getAll, isGlobalPublisher, portal, publisher} from './server.js'
 import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
@@ -10,6 +11,7 @@ import {callsOf, periodOf, readUsage, sum, usageView} from './usage.js'
 import {apiHeading, apiText, counted, operationName} from './words.js'
 
 const DAYS = 7
+const MAX_OPERATIONS = 3 // of one application, before the rest is folded
 
 const yesterdayOf = row => sum(Object.values(row.yesterday))
 
@@ -32,9 +34,14 @@ function settingsForm(id, settings, again) {
 
 // ---- callers ----
 
+function operationsCell({operations}) {
+	const items = Object.entries(operations).sort((x, y) => y[1] - x[1]).map(([operation, n]) => el('li', {}, el('span', {class: 'path'}, operation), el('span', {class: 'soft'}, ` ${n.toLocaleString('en')}`)))
+	return [el('ul', {}, items.slice(0, MAX_OPERATIONS)), items.length > MAX_OPERATIONS && lazyDetails(`${items.length - MAX_OPERATIONS} more`, () => el('ul', {}, items.slice(MAX_OPERATIONS)))]
+}
+
 const byApplication = ({rows}) => [el('h3', {}, 'By application'), table('Usage by application', ['Application', 'Yesterday', 'Calls', 'Errors', 'Operations'], rows.map(row =>
 	[callerName(row), yesterdayOf(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok,
-		el('ul', {}, Object.entries(row.operations).map(([operation, n]) => el('li', {}, el('code', {}, operation), `: ${n.toLocaleString('en')}`)))]).sort((x, y) => y[2] - x[2]))]
+		operationsCell(row)]).sort((x, y) => y[2] - x[2]))]
 
 function byClient({rows}) {
 	const lines = rows.flatMap(row => Object.entries(row.clients ?? {})).flatMap(([operation, clients]) => Object.entries(clients).map(([name, n]) => [name, el('code', {}, operation), n]))
@@ -55,26 +62,35 @@ function impactForm(id) {
 
 // ---- the page ----
 
+const compareView = id => [el('h2', {}, 'Before you change it'),
+	soft('See which operations a new document removes, and which applications call them. Base path, parameters and schemas are not compared. Nothing is changed.'), impactForm(id)]
+
 export async function managePage(main, id) {
 	const who = await requirePublisher()
 	const path = `/apis/${id}`
 	const settings = await get(portal(`${path}/settings`))
-	const state = el('div', {})
-	const subscribers = el('div', {})
+	const [heading, subscribers, state, stop] = Array.from({length: 4}, () => el('div', {}))
 	let api
 	async function fill() {
 		const [current, lifecycle, items] = await Promise.all([get(portal(path)), get(publisher(`${path}/lifecycle-state`)), getAll(publisher(`/subscriptions?apiId=${id}`))])
 		const all = items.map(subscriberOf)
+		const views = stateViews(current, lifecycle, all, fill)
 		api = current
-		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, all, fill))
-		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill, who))
+		show(heading, el('div', {class: 'heading'}, apiHeading(api), el('a', {href: `/devportal${path}`}, 'The page that developers see')))
+		show(subscribers, el('h2', {}, 'Subscribers'), subscribersView(api, all, fill, who), el('h2', {}, 'Plans'), plansView(api, all))
+		show(state, settingsBox('State', views.state))
+		show(stop, views.stop && settingsBox('Stop calls', views.stop, 'danger'))
 	}
 	const [join] = await Promise.all([isGlobalPublisher(who) && joinView(id), fill()])
-	show(main, state, join,
-		el('h2', {}, 'Settings'), settingsForm(id, settings, fill),
-		subscribers,
-		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: report => [byApplication(report), byClient(report)], request: 'Request', empty: 'No calls in this period.'}),
-		api.operations.length > 0 && [el('h2', {}, 'Before you change it'),
-			soft('See which operations a new document removes, and which applications call them. Base path, parameters and schemas are not compared. Nothing is changed.'), impactForm(id)])
-	return `Manage ${apiText(api)}`
+	const usage = usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName,
+		details: report => [byApplication(report), byClient(report)], request: 'Request', empty: 'No calls in this period.'})
+	const tabs = pageTabs(`/devportal/publisher/${id}`, [{name: 'Usage', path: 'usage', content: usage},
+		{name: 'Subscribers', path: 'subscribers', content: subscribers},
+		api.operations.length > 0 && {name: 'Compare', path: 'compare', content: compareView(id)},
+		{name: 'Settings', path: 'settings', content: [join && settingsBox('Import', join), state, settingsBox('Access', settingsForm(id, settings, fill)), stop]}].filter(Boolean))
+	show(main, backLink('/devportal/publisher', 'Manage APIs'), heading, tabs.element)
+	return () => {
+		tabs.showCurrent()
+		return `Manage ${apiText(api)}`
+	}
 }

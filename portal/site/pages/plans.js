@@ -1,6 +1,6 @@
 // Plans: their numbers, and the choice among them.
 import {confirmation} from './action.js'
-import {el, select, show, soft} from './dom.js'
+import {choiceCard, el, select, show, soft} from './dom.js'
 import {markdown} from './markdown.js'
 import {limitText} from './words.js'
 
@@ -17,7 +17,7 @@ const planView = (plan, marksApproval = true) => [
 
 export const planList = plans => el('ul', {class: 'plans'}, plans.map(plan => el('li', {}, planView(plan))))
 
-export const planSelect = plans => select({}, plans.map(plan => [plan.name, `${plan.title ?? plan.name}: ${plan.limit ? planLimit(plan) : 'no limit'}${plan.approval ? ', needs approval' : ''}`]))
+export const planSelect = (plans, chosen) => select({}, plans.map(plan => [plan.name, `${plan.title ?? plan.name}: ${plan.limit ? planLimit(plan) : 'no limit'}${plan.approval ? ', needs approval' : ''}`]), chosen)
 
 // The plan of a subscription, which the API may have stopped offering.
 export function planSummary(plans, name, requested) {
@@ -35,7 +35,7 @@ export function reasonField(label) {
 // A dialog with one radio button for each plan. act gets the chosen name, and the reason for a plan that needs approval.
 // warningOf(name) returns a sentence about the change to another plan, or null.
 export function choosePlan({heading, text, verb, plans, current, chosen = current, marksApproval, warningOf}, act) {
-	const option = (name, content) => el('label', {}, el('input', {type: 'radio', name: 'plan', value: name, checked: name === chosen}), el('div', {}, content))
+	const option = (name, content) => choiceCard({name: 'plan', value: name, checked: name === chosen}, content)
 	const reason = reasonField('Why do you need it? The publisher reads this.')
 	const name = () => options.querySelector(':checked').value
 	const wayBack = marksApproval && planNamed(plans, current)?.approval && `To return to ${planTitle(plans, current)}, you will need a publisher’s approval.`
@@ -45,7 +45,7 @@ export function choosePlan({heading, text, verb, plans, current, chosen = curren
 		reason.view.hidden = !marksApproval || !isChange || !planNamed(plans, name())?.approval
 		show(warnings, isChange && [warningOf(name()), wayBack].filter(Boolean).map(warning => el('p', {class: 'bad'}, warning)))
 	}
-	const options = el('fieldset', {class: 'plans', onchange: showEffects}, el('legend', {}, 'Plan'),
+	const options = el('fieldset', {class: 'plans choices', onchange: showEffects}, el('legend', {}, 'Plan'),
 		!planNamed(plans, current) && option(current, [el('strong', {}, current), el('span', {class: 'soft'}, 'The present plan. It is not offered any more, so there is no way back.')]),
 		plans.map(plan => option(plan.name, planView(plan, Boolean(marksApproval)))))
 	showEffects()

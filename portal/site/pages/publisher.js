@@ -2,6 +2,7 @@
 import {form} from './action.js'
 import {brand} from './brand.js'
 import {el, show, soft, table} from './dom.js'
+import {settingsBox} from './page-tabs.js'
 import {planTitle} from './plans.js'
 import {ask, get, isPublisher, person, portal, Refusal} from './server.js'
 import {decisions, ownerCell, reasonView} from './subscribers.js'
@@ -18,7 +19,7 @@ const requestCell = ({api: {plans}, policy, requestedPolicy, requested, reason})
 	el('div', {class: 'soft'}, moment(requested)), reasonView(reason)]
 
 const undecidedView = ({id, title, version}) => el('p', {class: 'panel warn'},
-	`The import ${title} ${version} has not joined a running API. `, el('a', {href: `/devportal/publisher/${id}`}, 'Choose its API'))
+	`The import ${title} ${version} has not joined a running API. `, el('a', {href: `/devportal/publisher/${id}/settings`}, 'Choose its API'))
 
 function apisView(apis, requests, text) {
 	const words = text.toLowerCase().split(/\s+/)
@@ -27,7 +28,7 @@ function apisView(apis, requests, text) {
 	const row = api => {
 		const [namespace, name] = api.gateway?.split('/') ?? ['–', 'Imported']
 		return [el('a', {href: `/devportal/publisher/${api.id}`}, apiText(api)), namespace, name,
-			stateMark(api) ?? 'Published', api.subscribers, waiting.get(api.id)?.length ?? 0]
+			stateMark(api) ?? el('span', {class: 'mark good'}, 'Published'), api.subscribers, waiting.get(api.id)?.length ?? 0]
 	}
 	return [soft(shown.length < apis.length && `${shown.length} of `, counted(apis.length, 'API')),
 		shown.length > 0 && table('APIs', ['API', 'Namespace', 'Name', 'State', 'Subscribers', 'Waiting requests'], shown.map(row))]
@@ -52,13 +53,13 @@ export async function publisherPage(main) {
 		filter.oninput = () => show(list, apisView(apis, requests, filter.value))
 		filter.oninput()
 		show(waiting, undecidedImports.map(undecidedView), requests.length ? table('Subscriptions that wait for approval', ['Application', 'Owner', 'API', 'Asks for', 'Action'], requests.map(request =>
-			[request.name, ownerCell(request), el('a', {href: `/devportal/publisher/${request.api.id}`}, apiText(request.api)), requestCell(request),
+			[request.name, ownerCell(request), el('a', {href: `/devportal/publisher/${request.api.id}/subscribers`}, apiText(request.api)), requestCell(request),
 				el('div', {class: 'actions'}, decisions(request.api.plans, {...request, status: 'ON_HOLD'}, fill))]))
-			: soft('No subscription waits for approval.'))
+			: el('p', {class: 'blank'}, 'No subscription waits for approval.'))
 	}
 	await fill()
 	show(main, el('h1', {}, 'Manage APIs'), (await brand).warnings.map(text => el('p', {class: 'panel warn'}, text)), el('h2', {}, 'Requests'), waiting,
 		el('h2', {}, 'APIs'), el('div', {class: 'row'}, el('label', {}, 'Title, namespace or name', filter)), list,
-		el('h2', {}, 'A leaked key'), leakedKeyForm())
+		settingsBox('A leaked key', [soft('Revoke an API key of any application, if you have found the key itself.'), leakedKeyForm()], 'danger'))
 	return 'Manage APIs'
 }

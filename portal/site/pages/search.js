@@ -7,13 +7,16 @@ import {counted, operationKey, operationName, stateMark, versionText} from './wo
 
 const WAIT_MS = 120 // while somebody types
 
-const find = (parameters, signal) => get(portal(`/apis?${new URLSearchParams(parameters)}`), signal)
+export const find = (parameters, signal) => get(portal(`/apis?${new URLSearchParams(parameters)}`), signal)
 
 // The page of the API replaces this fragment by the operation's own URL.
-function operationItem(api, operation) {
+export function operationItem(api, operation) {
 	return el('li', {}, el('a', {href: `/devportal/apis/${api.id}#${encodeURI(operationKey(operation))}`},
 		operationName(operation), el('span', {class: 'soft'}, operation.summary, operation.field && [' · field ', el('code', {}, operation.field)])))
 }
+
+const authenticationItem = api => el('li', {}, el('a', {href: `/devportal/apis/${api.id}/authentication`},
+	el('span', {class: 'method'}, 'GUIDE'), el('span', {}, 'Authentication'), el('span', {class: 'soft'}, 'How to get and send keys and tokens')))
 
 function apiItem(api, q) {
 	const list = el('ul', {class: 'found'}, api.operations.map(operation => operationItem(api, operation)))
@@ -23,7 +26,8 @@ function apiItem(api, q) {
 		list.children[api.operations.length]?.firstChild.focus()
 		show(more, all.matches > all.operations.length && `${all.matches - all.operations.length} more. Add a word to narrow the list.`)
 	}))
-	return el('li', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, versionText(api)), ' ', stateMark(api)), list, more)
+	return el('li', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, versionText(api)), ' ', stateMark(api)), list, more,
+		api.authentication && el('ul', {class: 'found'}, authenticationItem(api)))
 }
 
 const guideItem = ({title, url, places}) => el('li', {}, el('h2', {}, el('a', {href: url}, title), ' ', el('span', {class: 'soft'}, 'Guide')),
@@ -37,7 +41,7 @@ export async function countText({total, apis, guides}, q) {
 	if (!total && guides.length) return counted(guides.length, 'guide')
 	const matches = apis.reduce((n, api) => n + api.matches, 0)
 	if (!total && q) return `No API and no operation has “${q}”. Try a part of a word, or a path such as /orders.${await person() ? '' : ' More APIs may be shown when you have signed in.'}`
-	if (total > apis.length) return `${apis.length} of ${total} APIs. Type a word to narrow the list.`
+	if (q && total > apis.length) return `${apis.length} of ${total} APIs. Type a word to narrow the list.`
 	return matches ? `${counted(matches, 'operation')} in ${counted(total, 'API')}` : counted(total, 'API')
 }
 
@@ -83,6 +87,7 @@ export function searchBox(value, render) {
 // The API that is being read comes first.
 export function openSearch() {
 	const isOpen = api => Number(location.pathname.includes(api.id))
-	dialog('Search', {class: 'searching'}, searchBox('', async (found, q) =>
+	// A search field would use the first Escape to clear itself.
+	const element = dialog('Search', {class: 'searching', onkeydown: event => event.key === 'Escape' && element.close()}, searchBox('', async (found, q) =>
 		q ? [await countText(found, q), resultsView({...found, apis: found.apis.sort((x, y) => isOpen(y) - isOpen(x))}, q)] : []).element)
 }

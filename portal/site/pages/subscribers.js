@@ -6,7 +6,7 @@ import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} fr
 import {quotaWarning} from './quota.js'
 import {ask, get, isGlobalPublisher, portal, publisher} from './server.js'
 import {mailLink, ownerText} from './team.js'
-import {SUBSCRIPTION_STATES} from './words.js'
+import {subscriptionMark} from './words.js'
 
 export const callerName = row => row.name ? `${row.name} (${ownerText(row.owner)})` : row.application === 'others' ? 'Callers without a key of this portal' : 'A deleted application'
 // Only administrators may open the applications of others, so anybody else gets no id and no link.
@@ -31,8 +31,8 @@ const blockEffect = who => isGlobalPublisher(who)
 
 const blockButton = (verb, question, id, act) => button(verb, async () => {
 	const {keys} = await get(portal(`/subscriber-keys?${new URLSearchParams({subscriptionId: id})}`))
-	return confirmation(verb, [el('p', {}, question), subscriptionEffects(keys, id)], act)
-})
+	return confirmation(verb, [el('p', {}, question), subscriptionEffects(keys, id)], act, 'danger')
+}, {style: 'danger'})
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
 export function decisions(plans, {id, name, owner, status, policy, requestedPolicy, keepsCredentials}, again, who) {
@@ -56,9 +56,9 @@ export const subscriberOf = item => ({...item.applicationInfo, id: item.subscrip
 	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason, keepsCredentials: item.keepsCredentials})
 
 export function subscribersView({plans}, subscribers, again, who) {
-	if (!subscribers.length) return soft('Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
+	if (!subscribers.length) return el('p', {class: 'blank'}, 'Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
 	return table('Subscribers', ['Application', 'Owner', 'Plan', 'State', 'Action'], subscribers.map(subscriber =>
-		[applicationLink(subscriber.name, who.role === 'admin' && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
+		[applicationLink(subscriber.name, who.role === 'admin' && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], subscriptionMark(subscriber.status),
 			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again, who))]))
 }
 

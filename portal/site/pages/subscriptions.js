@@ -1,12 +1,12 @@
 // The subscriptions of an application, with plan and remaining quota.
 import {button, confirmation} from './action.js'
-import {el, soft, table} from './dom.js'
+import {el, table} from './dom.js'
 import {apiNames, subscriptionEffects} from './effects.js'
 import {planSummary} from './plans.js'
 import {quotaView} from './quota.js'
 import {ask, get, portal, store} from './server.js'
 import {changeButton} from './upgrade.js'
-import {apiText, stateMark, SUBSCRIPTION_STATES} from './words.js'
+import {apiText, stateMark, subscriptionMark} from './words.js'
 
 export const apiLink = api => el('a', {href: `/devportal/apis/${api.id}`}, apiText(api))
 
@@ -21,17 +21,17 @@ async function unsubscribe({id, api}, again) {
 	const stopsOtherApis = keys.some(key => key.apis.some(other => other.subscription !== id))
 	return confirmation('Unsubscribe', [el('p', {}, `Unsubscribe from ${apiNames([api])}? ${tokens}`), subscriptionEffects(keys, id),
 		obstacle && stopsOtherApis && el('p', {class: 'bad'}, `API keys cannot be kept for other APIs, because ${obstacle}. Give your programs a key for those APIs alone first.`)],
-	() => ask('DELETE', store(`/subscriptions/${id}`)).then(again))
+	() => ask('DELETE', store(`/subscriptions/${id}`)).then(again), 'danger')
 }
 
 // rows: of the usage report; null if it cannot be read.
 export function subscriptionsView({subscriptions, suspensionReason}, rows, again) {
-	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
+	if (!subscriptions.length) return el('p', {class: 'blank'}, 'This application may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
 	return table('Subscriptions', ['API', 'Plan', 'Quota left', 'State', 'Action'], subscriptions.map(subscription => {
 		const {api, policy, requestedPolicy, status} = subscription
 		const isEnded = api.state === 'RETIRED'
 		const quota = rows && status === 'UNBLOCKED' && !isEnded && quotaView(subscription, rowOf(rows, subscription))
-		return [apiCell(api), planSummary(api.plans, policy, requestedPolicy), quota || '–', isEnded ? 'Ended' : suspensionReason ? 'Suspended' : SUBSCRIPTION_STATES[status],
-			el('div', {class: 'actions'}, changeButton(subscription, rowOf(rows, subscription), again), button('Unsubscribe', () => unsubscribe(subscription, again)))]
+		return [apiCell(api), planSummary(api.plans, policy, requestedPolicy), quota || '–', isEnded || suspensionReason ? el('span', {class: 'mark warn'}, isEnded ? 'Ended' : 'Suspended') : subscriptionMark(status),
+			el('div', {class: 'actions'}, changeButton(subscription, rowOf(rows, subscription), again), button('Unsubscribe', () => unsubscribe(subscription, again), {style: 'danger'}))]
 	}))
 }

@@ -1,13 +1,15 @@
 // Calls over time, and errors with their remedies.
 import {failure} from './action.js'
+import {chart} from './chart.js'
 import {remedy} from './codes.js'
-import {el, select, show, soft, table} from './dom.js'
+import {el, lazyDetails, select, show, soft, table} from './dom.js'
 import {get, portal} from './server.js'
-import {counted, day, DAY_S, moment, now} from './words.js'
+import {day, moment, now} from './words.js'
 
 const OUTCOMES = {ok: 'Succeeded', request: 'Your request', gateway: 'Gateway', backend: 'Backend'}
 const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90, '90 days']]
-const LATEST_ERRORS = 20
+const HOURLY_DAYS = 2
+const MAX_ROWS = 100
 
 export const MAX_DAYS = 90
 
@@ -25,63 +27,73 @@ export function quotaText(quota) {
 	return quota.resets > now() ? `${share(quota.remaining, quota.limit)} until ${moment(quota.resets)}` : share(quota.limit, quota.limit)
 }
 
-function chart(series, names) {
-	const when = series.length > 1 && series[1].from - series[0].from < DAY_S ? moment : day
-	const most = Math.max(...series.map(callsOf))
-	const part = (point, outcome) => {
-		const element = el('div', {class: outcome})
-		element.style.height = `${100 * point[outcome] / most}%`
-		return point[outcome] > 0 && element
-	}
-	const outcomes = Object.keys(names)
-	return [
-		el('dl', {class: 'figures'}, outcomes.map(outcome => el('div', {class: outcome}, el('dt', {}, outcome === 'ok' ? names.ok : `Errors: ${names[outcome].toLowerCase()}`),
-			el('dd', {}, sum(series.map(point => point[outcome])).toLocaleString('en'))))),
-		el('p', {class: 'axis soft'}, `${counted(most, 'call')} ${when === day ? 'a day' : 'an hour'}`),
-		el('div', {class: 'chart', role: 'img', 'aria-label': 'Calls over time; the table below has the numbers'},
-			series.map(point => el('div', {title: `${when(point.from)}: ${counted(callsOf(point), 'call')}`}, outcomes.map(outcome => part(point, outcome))))),
-		el('p', {class: 'axis soft'}, el('span', {}, day(series[0].from)), el('span', {}, 'today')),
-		el('details', {}, el('summary', {}, 'The chart as a table'), table('Calls over time', ['From', ...Object.values(names)],
-			series.filter(callsOf).reverse().map(point => [when(point.from), ...outcomes.map(outcome => point[outcome])]))),
-	]
+function figures(series, names) {
+	const figure = outcome => el('div', {class: outcome}, el('dt', {}, outcome === 'ok' ? names.ok : `Errors: ${names[outcome].toLowerCase()}`),
+		el('dd', {}, sum(series.map(point => point[outcome])).toLocaleString('en')))
+	return el('dl', {class: 'figures'}, Object.keys(names).map(figure))
 }
 
-function errors(rows, names, column, nameOf, action) {
-	const lines = rows.flatMap(row => Object.entries(row.errors).map(([error, n]) => {
-		const [where, status, code] = error.split(' ')
-		return status ? [nameOf(row), names[where], Number(code) ? `${status}, code ${code}` : status, n, [remedy(Number(status), Number(code)), action?.(row, Number(code))]] : [nameOf(row), '', 'others', n, '']
-	})).sort((x, y) => y[3] - x[3])
-	return lines.length > 0 && [el('h3', {}, 'Errors'), table('Errors', [column, 'Cause', 'Status', 'Calls', 'What the caller can do'], lines.slice(0, 100))]
+// Returns {status, code, calls, recent} for each kind of error in a row. A day counts only so many kinds, so a recent error may have no count.
+function errorKinds({errors, recent = []}) {
+	const kinds = new Map()
+	const kindOf = (status, code) => kinds.get(`${status} ${code}`) ?? kinds.set(`${status} ${code}`, {status, code, calls: 0, recent: []}).get(`${status} ${code}`)
+	for (const [error, n] of Object.entries(errors)) {
+		const [where, status = 0, code = 0] = error.split(' ')
+		Object.assign(kindOf(Number(status), Number(code)), {where}).calls += n
+	}
+	for (const error of recent) kindOf(error.status, error.fault ?? 0).recent.push(error)
+	return [...kinds.values()].map(kind => ({...kind, calls: kind.calls || sum(kind.recent.map(error => error.calls))}))
 }
 
 // The gateway sends the id of one call for each operation, status and period.
-// Beyond the latest errors, each row keeps the latest one of each kind, so that a frequent error hides no other.
-function recentErrors(rows, column, nameOf) {
-	const isLatestOfKind = (error, {recent}) => error === recent.find(({status, fault}) => status === error.status && fault === error.fault)
-	const all = rows.flatMap(row => (row.recent ?? []).map(error => ({...error, row, isLatestOfKind: isLatestOfKind(error, row)})))
-		.sort((x, y) => y.time - x.time).filter((error, i) => i < LATEST_ERRORS || error.isLatestOfKind).slice(0, 100)
-	return all.length > 0 && [el('h3', {}, 'Recent errors'), table('Recent errors', ['Time', column, 'Operation', 'Status', 'Calls', 'Request id of one'], all.map(({row, time, operation, status, fault, calls, requestId}) =>
-		[moment(time), nameOf(row), operation ?? '–', fault ? `${status}, code ${fault}` : String(status), calls, requestId ? el('code', {}, requestId) : '–']))]
+const exampleView = ({time, operation, requestId}) => el('li', {}, operation && el('div', {class: 'path'}, operation), el('div', {class: 'soft'}, moment(time)), requestId && el('code', {}, requestId))
+
+function examplesView([latest, ...earlier]) {
+	if (!latest) return '–'
+	return [el('ul', {class: 'calls'}, exampleView(latest)), earlier.length > 0 && lazyDetails(`${earlier.length} earlier`, () => el('ul', {class: 'calls'}, earlier.map(exampleView)))]
+}
+
+function errors(rows, {names, column, nameOf, advice}) {
+	const kinds = rows.flatMap(row => errorKinds(row).map(kind => ({...kind, row}))).sort((x, y) => y.calls - x.calls).slice(0, MAX_ROWS)
+	const line = ({row, where, status, code, calls, recent}) => [
+		[el('strong', {}, !status ? 'Others' : code ? `${status}, code ${code}` : status), el('div', {class: 'soft'}, names[where])],
+		nameOf(row), calls, status ? advice(row, status, code) : '', examplesView(recent)]
+	return kinds.length > 0 && [el('h3', {}, 'Errors'), table('Errors', ['Status', column, 'Calls', 'What the caller can do', 'Latest call and its request ID'], kinds.map(line))]
 }
 
 function tools(rows, column, nameOf) {
 	const lines = rows.flatMap(row => Object.entries(row.tools ?? {}).map(([tool, n]) => [el('code', {}, tool), nameOf(row), n])).sort((x, y) => y[2] - x[2])
-	return lines.length > 0 && [el('h3', {}, 'By tool'), table('Usage by tool', ['Tool', column, 'Calls'], lines.slice(0, 100))]
+	return lines.length > 0 && [el('h3', {}, 'By tool'), table('Usage by tool', ['Tool', column, 'Calls'], lines.slice(0, MAX_ROWS))]
 }
 
-// first: the promise of the report for so many days. A row is named by nameOf, in that column; details(report) adds tables, action(row, code) a button to an error.
-export function usageView({path, days, first, column, nameOf, details, action, empty, request = OUTCOMES.request}) {
+// Returns the report with which the view opens. If all calls are from yesterday and today, hours show more than days.
+async function firstReport(path, promise, days) {
+	const report = await promise
+	const isYoung = report.rows.length > 0 && !report.series.slice(0, -HOURLY_DAYS).some(callsOf)
+	return isYoung ? {report: await readUsage(path, HOURLY_DAYS), days: HOURLY_DAYS} : {report, days}
+}
+
+// first is the promise of the report for so many days. nameOf(row) names a row, in that column. details(report) adds tables,
+// and advice(row, status, code) explains an error.
+export function usageView({path, days, first, column, nameOf, details, empty, advice = (_, status, code) => remedy(status, code), request = OUTCOMES.request}) {
 	const names = {...OUTCOMES, request}
 	const place = el('div', {})
-	const fill = (promise, requested) => {
+	const period = select({'aria-label': 'Period', onchange: () => {
+		const days = Number(period.value)
+		fill(readUsage(path, days).then(report => ({report, days})))
+	}}, PERIODS, days)
+	const reportView = ({report, days}) => [
+		el('div', {class: 'box'}, figures(report.series, names), chart(report.series, names, days),
+			report.days < days && days > HOURLY_DAYS && el('p', {class: 'caption'}, `The statistics reach back only to ${day(report.series[0].from)}.`)),
+		report.rows.length ? [details(report), tools(report.rows, column, nameOf), errors(report.rows, {names, column, nameOf, advice})] : el('p', {class: 'blank'}, empty)]
+	function fill(promise) {
 		const own = el('div', {}, soft('Loading…'))
 		show(place, own)
-		promise.then(report => show(own, report.days < requested && soft(`The statistics reach back only to ${day(report.series[0].from)}.`),
-			report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action),
-			recentErrors(report.rows, column, nameOf)] : soft(empty)),
-			error => show(own, failure(error)))
+		promise.then(result => {
+			if (own.parentNode) period.value = result.days
+			show(own, reportView(result))
+		}, error => show(own, failure(error)))
 	}
-	fill(first, days)
-	return el('section', {'aria-label': 'Usage'},
-		el('div', {class: 'heading'}, el('h2', {}, 'Usage'), select({'aria-label': 'Period', onchange: event => fill(readUsage(path, event.target.value), Number(event.target.value))}, PERIODS, days)), place)
+	fill(firstReport(path, first, days))
+	return el('section', {'aria-label': 'Usage', class: 'usage'}, el('div', {class: 'heading'}, el('h2', {}, 'Usage'), period), place)
 }

@@ -32,9 +32,11 @@ export function limitScope({per, perName}) {
 }
 
 const WAYS = {jwt: 'an access token', oauth: 'an access token', basic: 'user name and password', apiKey: 'an API key'}
-export const waysText = (ways, between = ', or ') => [...new Set(ways.map(way => WAYS[way] ?? way))].join(between)
+export const waysText = (ways, between = ', or ') => [...new Set(ways.toSorted((x, y) => (y === 'apiKey') - (x === 'apiKey')).map(way => WAYS[way] ?? way))].join(between)
 
 export const SUBSCRIPTION_STATES = {UNBLOCKED: 'Active', ON_HOLD: 'Waits for approval', BLOCKED: 'Blocked', PROD_ONLY_BLOCKED: 'Production is blocked', REJECTED: 'Declined'}
+
+export const subscriptionMark = status => el('span', {class: `mark ${{UNBLOCKED: 'good', ON_HOLD: 'caution'}[status] ?? 'warn'}`}, SUBSCRIPTION_STATES[status])
 
 export function stateMark({state, sunset}) {
 	const words = {CREATED: 'Not published', PROTOTYPED: 'Prototype', BLOCKED: 'Blocked', DEPRECATED: sunset ? `Deprecated, ends ${day(sunset)}` : 'Deprecated', RETIRED: 'Retired'}

@@ -11,7 +11,6 @@ import threading
 import urllib.parse
 
 from devportal import Person, curl, run
-from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 WORK = pathlib.Path(os.environ["TMP"])
@@ -80,19 +79,21 @@ def subscribe(person: Person, application: str) -> None:
     person.click("Ferry", "a")
     person.click("Get a key", "a")
     person.sign_in()
-    person.get_key(application)
+    person.submit_key_form(application)
     person.see("Copy the secret now")
 
 
 def samples(person: Person) -> None:
     subscribe(person, "Samples")
-    os.environ.update(CLIENT_ID=person.value_of("Client ID"), CLIENT_SECRET=person.value_of("Client secret"))
-    token = json.loads(execute("sh", "-c", person.see("grant_type", "pre").text))["access_token"]
+    token = execute("sh", "-c", person.copy("dialog//section[@aria-label='Command']") + ' >/dev/null; printf %s "$TOKEN"')
+    received.clear()
+    person.open("List trips")
+    person.click("Insert a short-lived", "label")
     for title, expected in REQUESTS.items():
         person.open(title)
         for language, (file, command) in LANGUAGES.items():
             person.click(language, "button")
-            code = person.driver.find_element(By.CSS_SELECTOR, "[aria-label='Request sample'] pre").get_attribute("textContent")
+            code = person.copy("section[@aria-label='Request sample']/header")
             (WORK / file).write_text(f"{code}\n", encoding="utf-8")
             output = execute(*command, file, token=token)
             assert received == [expected] and "Ann" in output, f"{code}\n{output}\n{received}"
@@ -109,23 +110,24 @@ def console(person: Person) -> None:
         person.open(title)
         person.click("Try it", "button")
         person.write("input[type=file]", str(WORK / "FILE"))
-        person.click("Send", "form/button")
+        person.click("Send", "dialog//button")
         person.see("200 The backend answered")
     assert received == [REQUESTS[title] for title in ("Create a booking", "Add a photo", "Replace the photo")], received
+    person.close_dialogs()
     person.click("Search", "button")
     person.write("dialog input", "passenger_name")
     person.see("Create a booking · field passenger_name", "dialog//a")
-    person.write("dialog input", Keys.ESCAPE * 2)
+    person.write("dialog input", Keys.ESCAPE)
     person.open("List trips")
     person.click("Try it", "button")
     for option in ("upper", "car", "false"):
         person.click(option, "option")
     person.write("input[type=number]", "405")
-    person.click("Send", "form/button")
+    person.click("Send", "dialog//button")
     person.see("405 The backend answered")
     assert received[-1][2] == {"from": ["Kiel & Oslo"], "deck": ["upper", "car"], "night": ["false"], "status": ["405"]}, received
     person.write(".console input", "x")
-    person.click("Send", "form/button")
+    person.click("Send", "dialog//button")
     person.see("401 The gateway answered")
     person.check("console")
 

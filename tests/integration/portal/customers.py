@@ -6,11 +6,10 @@ import os
 import pathlib
 import re
 
-from devportal import Person, curl, token_of
+from devportal import CONSOLE, Person, curl, token_of
 from selenium.webdriver.common.keys import Keys
 
 ACCESS = "section[@aria-label='Your access']"
-CONSOLE = "section[@aria-label='Console']"
 CUSTOMER = "cleo@example.org"
 REASON = "We open <b>ten</b> shops."
 OVERDUE = "Invoice <b>17</b> is overdue."
@@ -75,7 +74,7 @@ def customer_searches(customer: Person) -> None:
 
 def customer_reaches_the_limit(customer: Person) -> str:
     """Returns a token of the free plan."""
-    customer.click("Get a key", "button")
+    customer.get_key()
     token = token_of(customer)
     assert "\nRateLimit-Remaining: 1" in call(token)
     customer.send("Special offers", "200 The gateway answered")
@@ -83,34 +82,33 @@ def customer_reaches_the_limit(customer: Person) -> str:
     status = customer.see("429", CONSOLE + "//span[@class='status']")
     customer.wait("the response is in view", lambda driver: driver.execute_script(
         "const {top, bottom} = arguments[0].getBoundingClientRect(); return top > 0 && bottom < innerHeight", status))
+    customer.picture("customer-429")
+    customer.close_dialogs()
     customer.click("429", "section[@aria-label='Response examples']//button")
     documented = json.loads(customer.see("fault", "section[@aria-label='Response examples']//pre").text)
     head, body = call(token).split("\n\n")
     assert json.loads(body) == documented and "\nRetry-After: " in head, (head, body, documented)
-    customer.picture("customer-429")
     return token
 
 
 def customer_asks_for_more(customer: Person) -> None:
+    customer.click("Try it", "button")
     customer.click("Get a larger plan", CONSOLE + "//button")
     customer.write("dialog textarea", REASON)
     customer.picture("customer-request")
     assert "Unlimited" not in customer.confirm()
     customer.see("Your request for Business waits for approval")
+    customer.close_dialogs()
     customer.get_key("Second")
     customer.see("allows one subscription for each owner")
 
 
 def customer_adds_a_key(customer: Person) -> str:
     customer.driver.get(link_in(mail(customer, CUSTOMER, "100 % of your quota is used")))
-    customer.write("input[placeholder='Where it is used']", "Till 1")
-    customer.click("API key", "option")
-    customer.click("Add a key", "button")
-    customer.driver.execute_script("navigator.clipboard.writeText = text => { window.copied = text }")
-    customer.click("Copy", "div[@class='panel']//button")
-    key = str(customer.wait("the key", lambda driver: driver.execute_script("return window.copied")))
+    key = customer.add_api_key("Till 1")
     assert set(claims_of(key)) == CLAIMS_OF_0_2_0 and claims_of(key)["subscribedAPIs"][0]["subscriptionTier"] == "free"
     customer.see(f"Till 1 …{key[-4:]}", "td")
+    customer.tab("Usage")
     request_id = re.findall(r"X-Request-ID: (\S+)", order_until(customer, key, 429), re.IGNORECASE)[0]
     customer.see_in_usage(request_id)
     assert "POST /orders" in customer.see(request_id, "tr").text
@@ -131,6 +129,7 @@ def publisher_approves(publisher: Person) -> None:
 def customer_uses_the_larger_plan(customer: Person, key: str, former: str) -> None:
     customer.driver.get(link_in(mail(customer, CUSTOMER, "the plan Business was approved")))
     customer.see("Business was approved")
+    customer.tab("Subscriptions")
     customer.see("19,998 of 20,000", "table[@aria-label='Subscriptions']")
     assert "\nRateLimit-Remaining: 19997" in order_until(customer, key, 200)
     assert "\nRateLimit-Remaining: 19996" in call(former)
@@ -142,16 +141,19 @@ def customer_uses_the_larger_plan(customer: Person, key: str, former: str) -> No
     response = call(token)
     assert "\nRateLimit-Limit: 20000" in response and "\nRateLimit-Remaining: 19995" in response, response
     customer.picture("customer-overview")
-    customer.send("All products", "of 20000 calls are left")
+    customer.send("All products", "of 20,000 calls are left")
 
 
 def customer_downgrades(customer: Person, key: str) -> None:
+    customer.close_dialogs()
     customer.click("My application", ACCESS + "//a")
+    customer.tab("Subscriptions")
     customer.click("Change plan", "button")
     customer.click("Free trial", "dialog//label")
     customer.confirm()
     assert "\nRateLimit-Limit: 2\n" in order_until(customer, key, 429)
     customer.see("0 of 2 until", "table[@aria-label='Subscriptions']")
+    customer.tab("Settings")
     customer.click("Delete this application", "button")
     customer.see("wait a whole period of the quota for the plan Free trial", "dialog")
     customer.click("Cancel", "button")
@@ -195,6 +197,7 @@ def publisher_downloads_the_month(publisher: Person) -> None:
 def publisher_deprecates(publisher: Person) -> None:
     publisher.click("Manage", "header//a")
     publisher.click("Online-Store v1", "table[@aria-label='APIs']//a")
+    publisher.tab("Settings")
     publisher.click("Deprecate", "button")
     assert CUSTOMER in publisher.confirm()
     mail(publisher, CUSTOMER, "Online-Store v1 is deprecated")

@@ -14,11 +14,13 @@ from selenium.common.exceptions import StaleElementReferenceException, TimeoutEx
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webelement import WebElement
+from selenium.webdriver.support import expected_conditions
 from selenium.webdriver.support.ui import WebDriverWait
 
 PORTAL = os.environ["PORTAL"]
 PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)
 MAX_CLICKS = 6
+CONSOLE = "dialog[@aria-label='Try it']"
 
 
 class Person:
@@ -65,23 +67,56 @@ class Person:
         dialog = self.see("Cancel", "dialog")
         text = str(dialog.text)
         dialog.find_element(By.CSS_SELECTOR, "button.main").click()
-        self.wait("the dialog closes", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
+        self.wait("the dialog closes", expected_conditions.staleness_of(dialog))
         return text
 
     def value_of(self, name: str) -> str:
-        return str(self.see(name, "dt").find_element(By.XPATH, "following-sibling::dd/code").text)
+        return str(self.see(name, "dt").find_element(By.XPATH, "following-sibling::dd//code").text)
 
-    def get_key(self, application: str) -> None:
-        panel = self.see("Get a key", "section[@aria-label='Your access']//details[form]")
-        if not panel.get_attribute("open"):
-            panel.find_element(By.TAG_NAME, "summary").click()
-        new = panel.find_element(By.XPATH, ".//option[.='A new one']")
-        if not new.is_selected():
-            new.click()
-        self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, application, Keys.ENTER)
+    def copy(self, within: str) -> str:
+        """Presses the Copy button in that element, and returns the text. The page abbreviates keys, so only the button has all of it."""
+        self.driver.execute_script("window.copied = null; navigator.clipboard.writeText = async text => { window.copied = text }")
+        self.see("Cop", f"{within}//button").send_keys(Keys.ENTER)
+        return str(self.wait("the copied text", lambda driver: driver.execute_script("return window.copied")))
+
+    def open_key_form(self) -> None:
+        self.click("key", "*[self::section[@aria-label='Your access'] or self::dialog]//div[@class='heading']/button")
+        self.see("Get a key for", "dialog//h2")
+
+    def submit_key_form(self, new_application: str = "") -> None:
+        dialog = self.see("Get a key for", "dialog")
+        if new_application:
+            new = dialog.find_element(By.XPATH, ".//option[.='A new one']")
+            if not new.is_selected():
+                new.click()
+            self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, new_application)
+        self.click("Get a key", "dialog[@aria-label='Get a key']//button")
+
+    def get_key(self, new_application: str = "") -> None:
+        self.open_key_form()
+        self.submit_key_form(new_application)
+
+    def add_api_key(self, name: str) -> str:
+        """Begins on an application's page."""
+        self.tab("Keys")
+        self.click("Add a key", "button")
+        self.write("input[placeholder='Where it is used']", name + Keys.ENTER)
+        self.see("Copy the API key now")
+        key = self.copy("dialog//dl")
+        self.click("Done", "button")
+        return key
+
+    def close_dialogs(self) -> None:
+        for dialog in reversed(self.driver.find_elements(By.TAG_NAME, "dialog")):
+            self.driver.switch_to.active_element.send_keys(Keys.ESCAPE)
+            self.wait("the dialog closes", expected_conditions.staleness_of(dialog))
+
+    def tab(self, name: str) -> None:
+        self.click(name, "nav[@aria-label='Sections']/a")
 
     def open(self, title: str) -> None:
         """An entry of the sidebar."""
+        self.close_dialogs()
         self.click(title, "nav[@aria-label='Contents']//a")
         self.see(title, "h1")
 
@@ -90,14 +125,14 @@ class Person:
         self.open(title)
         self.click("Try it", "button")
         self.click("Send", "button")
-        self.see(expected, "section[@aria-label='Console']")
+        self.see(expected, CONSOLE)
 
     def text(self) -> str:
         return str(self.driver.find_element(By.TAG_NAME, "body").text)
 
     def wait_for_last_action(self) -> None:
-        """An action replaces parts of the page when it ends. A control that has opened a dialog stays busy, so then only the dialog counts."""
-        script = "return !(document.querySelector('dialog') ?? document).querySelector('[aria-busy]')"
+        """An action replaces parts of the page when it ends. A control that has opened a dialog stays busy, so then only the last dialog counts."""
+        script = "return !([...document.querySelectorAll('dialog')].at(-1) ?? document).querySelector('[aria-busy]')"
         self.wait("the end of the last action", lambda driver: driver.execute_script(script))
 
     def click(self, text: str, kind: str) -> None:
@@ -126,11 +161,12 @@ class Person:
                                                        for v in result["violations"])
 
     def picture(self, name: str) -> None:
-        for width in (390, 1200):
+        for width in (390, 1440):
             self.resize(width, 1000)
             assert self.driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), f"{name} is wider than {width} pixels"
             self.check(name)
-            self.resize(width, self.driver.execute_script("return document.body.scrollHeight"))
+            if not self.driver.find_elements(By.TAG_NAME, "dialog"):
+                self.resize(width, self.driver.execute_script("return document.body.scrollHeight"))
             self.driver.save_screenshot(str(pathlib.Path(os.environ["SHOTS"]) / f"{name}-{width}.png"))
         self.driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
 
@@ -159,15 +195,18 @@ def first_answer(person: Person) -> None:
     person.click("Get a key", "a")
     person.sign_in()
     person.see("Order something", "h1")
-    person.click("Get a key", "button")
+    person.click("Get a key", "dialog//button")
     person.see("Copy the secret now")
-    person.send("All products", "200 The gateway answered with an example")
+    person.click("Try it in the browser", "a")
+    person.click("Send", "button")
+    person.see("200 The gateway answered with an example", CONSOLE)
     person.see("<img src=x onerror=", "pre")
     assert person.driver.title == "All products · Online-Store v1.0.0", person.driver.title
     assert person.clicks <= MAX_CLICKS, f"{person.clicks} clicks"
     person.send("/page", "<script>")
     assert person.driver.title == "/page · Online-Store v1.0.0", person.driver.title
-    person.click("Applications", "a")
+    person.close_dialogs()
+    person.click("Applications", "nav/a")
     person.see("My application", "h2")
 
 
@@ -183,12 +222,15 @@ def sample(person: Person) -> None:
     person.see("This call needs a key")
     person.get_key(os.environ["TITLE"])
     person.see("Copy the secret now")
+    person.click("Done", "button")
     person.click("Send", "button")
     person.see("200 The backend answered")
     person.see("Apples", "pre")
+    person.close_dialogs()
     person.click(os.environ["TITLE"], "section//a")
-    person.see("Secret 1")
     person.see_in_usage("Succeeded\n1")
+    person.tab("Keys")
+    person.see("Secret 1")
 
 
 def search(person: Person) -> None:
@@ -210,6 +252,11 @@ def addresses(person: Person) -> None:
     person.see("What the shop sells.")
     person.go("/devportal/apis/unknown")
     person.see("There is no API")
+    person.go("/devportal/nothing")
+    person.see("There is no page at this address", "h1")
+    person.click("Search", "button")
+    person.write("dialog input", "order" + Keys.ESCAPE)
+    person.wait("one Escape closes the search", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
     person.go("/publisher/apis")
     person.see("Sign in to see this page", "h1")
     person.see("You are not signed in")
@@ -221,41 +268,46 @@ def find(person: Person) -> None:
 
 
 def days_read(person: Person) -> list[int]:
-    """Loads an application's page again, and returns the periods of its usage reports."""
+    """Loads an application's keys again, and returns the periods of the page's usage reports."""
     person.driver.refresh()
+    person.tab("Usage")
     person.see("Usage", "section[not(contains(., 'Loading'))]")
+    person.tab("Keys")
     urls = person.driver.execute_script("return performance.getEntriesByType('resource').map(entry => entry.name)")
     return [int(url.rsplit("=", 1)[1]) for url in urls if "/usage?days=" in url]
 
 
 def idle_key_extends_the_report(person: Person) -> None:
     """Secret 1 has a recent call, and Secret 2 has none."""
-    application = person.driver.current_url.rsplit("/", 1)[1]
+    application = person.driver.current_url.split("/")[-2]
 
     def backdate(secret: int) -> None:
         patch = [{"op": "replace", "path": f"/spec/keys/0/secrets/{secret}/issued", "value": 946684800 + secret * 86400}]
         subprocess.run(["kubectl", "patch", "-n", "wso2", "portalapplication", application, "--type=json", "-p", json.dumps(patch)], check=True)
         person.wait("the key's date", lambda _: days_read(person) and f"{secret + 1} Jan 2000" in person.text())
 
+    person.tab("Usage")
+    person.click("7 days", "option")
     person.see("The statistics reach back only to")
     subprocess.run([sys.executable, "-B", "tests/integration/portal/bills.py", "days", application, "25"], check=True)
     backdate(0)
     assert days_read(person) == [7]
     backdate(1)
     assert days_read(person) == [7, 90]
-    assert re.search("not in 2[56] days", person.see("Secret 2", "tr").text)  # midnight may have passed
+    assert re.search("Not in 2[56] days", person.see("Secret 2", "tr").text)  # midnight may have passed
 
 
 def frequent_error_hides_no_other(person: Person) -> None:
     """The page joins the errors of several APIs. Two of them have many 429s, and one has an earlier 500."""
     limited = [{"time": 100 - i, "status": 429, "fault": 900804, "calls": 1} for i in range(12)]
     failed = {"time": 1, "status": 500, "fault": 0, "calls": 1, "requestId": "id-of-the-500"}
-    report = {"days": 1, "series": [{"from": 0, "ok": 0, "request": 24, "gateway": 0, "backend": 1}],
-              "rows": [{"errors": {}, "recent": limited}, {"errors": {}, "recent": [*limited, failed]}]}
+    report = {"days": 3, "series": [{"from": day * 86400, "ok": 0, "request": 8, "gateway": 0, "backend": 1} for day in range(3)],
+              "rows": [{"errors": {"request 429 900804": 12}, "recent": limited}, {"errors": {}, "recent": [*limited, failed]}]}
     person.driver.execute_script("""
         import(new URL('usage.js', document.querySelector('script[type=module]').src)).then(({usageView}) =>
-            document.body.append(usageView({days: 1, first: Promise.resolve(arguments[0]), column: 'API', nameOf: () => '', details: () => null})))""", report)
-    assert person.see("id-of-the-500", "table").text.count("429") == 20
+            document.body.append(usageView({days: 7, first: Promise.resolve(arguments[0]), column: 'API', nameOf: () => '', details: () => null})))""", report)
+    text = person.see("id-of-the-500", "table").text
+    assert text.count("429, code 900804") == 2 and text.count("11 earlier") == 2, text
 
 
 def keys_and_usage(person: Person) -> None:
@@ -274,31 +326,37 @@ def keys_and_usage(person: Person) -> None:
     secret = person.value_of("Client secret")
     assert all(is_accepted(first) for _ in range(5))
     person.send("Order something", "The token lacks the scope")
-    person.click("Errors of the gateway", "summary")
     person.picture("console")
+    person.close_dialogs()
+    person.click("Errors of the gateway", "summary")
+    person.check("operation")
 
     person.click("Café <i>till</i>", "a")
-    person.see("Secret 1")
     person.see_in_usage("Succeeded\n5\nErrors: your request\n1")
     person.see("The token lacks the scope", "td")
     person.see("of 10,000", "td")
+    person.tab("Keys")
     person.see("UTC", "tr[contains(., 'Secret 1')]")
     assert secret not in person.driver.page_source
     person.click("Add a key", "button")
+    person.click("Create the key", "button")
     second = token_of(person)
-    person.see("no program yet", "tr[contains(., 'Secret 2')]")
+    person.click("Done", "button")
+    person.see("Not yet", "tr[contains(., 'Secret 2')]/td[@data-column='Last used']")
     person.picture("application")
     person.click("Add a key", "button")
+    person.click("Create the key", "button")
     person.see("already has two valid secrets")
-    person.see("Copy the secret now")
+    person.close_dialogs()
     idle_key_extends_the_report(person)
     assert is_accepted(first) and is_accepted(second)
     person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
     person.confirm()
     person.wait("the first secret's token is refused", lambda _: not is_accepted(first))
     assert is_accepted(second)
+    person.tab("Usage")
     person.see_in_usage("401, code 900901")
-    person.click("Applications", "a")
+    person.click("Applications", "nav/a")
     person.see("Subscribed to 1 API")
     person.check("applications")
     frequent_error_hides_no_other(person)
@@ -309,23 +367,25 @@ def key_is_not_named_at_an_api_for_tokens(person: Person) -> None:
     application = person.driver.current_url.removeprefix(PORTAL)
     person.go("/devportal")
     person.click("Online-Store", "a")
-    panel = person.see("Get a key", "section[@aria-label='Your access']//details[not(.//details)]")
-    if not panel.get_attribute("open"):
-        panel.find_element(By.TAG_NAME, "summary").click()
+    person.open_key_form()
     person.click("Scanner", "option")
-    person.click("Get a key", "button")
+    person.submit_key_form()
     person.see("Copy the secret now")
     person.go(application)
+    person.click("Add a key", "button")
     person.click("Sandbox", "option")
     person.see("APIs that have no sandbox: Stock v1.")
     person.click("Production", "option")
     person.write("input[placeholder='Where it is used']", "Shelf")
-    person.click("API key", "option")
-    person.click("Add a key", "button")
+    person.click("Create the key", "button")
+    person.click("Done", "button")
+    assert "Online-Store" not in person.see("Stock v1", "tr[contains(., 'Shelf')]").text
     person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
     assert "refused at Online-Store v1.0.0 within" in person.confirm()
+    person.tab("Subscriptions")
     person.click("Unsubscribe", "tr[contains(., 'Online-Store')]//button")
     assert "stops working" not in person.confirm()
+    person.tab("Keys")
     person.click("Revoke", "tr[contains(., 'Shelf')]//button")
     assert "refused at Stock v1 within" in person.confirm()
 
@@ -335,14 +395,17 @@ def publisher(person: Person) -> None:
     person.click("Sign in", "main//a")
     person.sign_in()
     person.click("Stock", "a")
+    person.see("Usage", "h2")
+    api = person.driver.current_url.rsplit("/", 1)[1]
+    person.tab("Settings")
     person.click("Wait for approval", "option")
     person.click("Save", "button")
     person.see("Saved.")
-    api = person.driver.current_url.rsplit("/", 1)[1]
     person.click("The page that developers see", "a")
     person.see("<b>Not bold</b>")
     person.get_key("Scanner")
-    person.see("has to approve")
+    person.see("has to approve", "dialog")
+    person.close_dialogs()
     person.click("Manage", "nav/a")
     person.see("Scanner", "td")
     person.see("Decline", "button")
@@ -350,25 +413,27 @@ def publisher(person: Person) -> None:
     person.click("Approve", "button")
     person.see("No subscription waits")
     person.go(f"/devportal/apis/{api}")
-    person.click("Get a key", "button")
-    # The page abbreviates the key, so only its button has all of it.
-    person.driver.execute_script("navigator.clipboard.writeText = async text => { window.copied = text }")
-    person.see("Copy the API key now", "p").find_element(By.XPATH, "following-sibling::dl//button").send_keys(Keys.ENTER)
-    key = person.wait("the copied key", lambda driver: driver.execute_script("return window.copied"))
+    person.get_key()
+    key = person.copy("dialog//dl")
     person.send("/shelves", "200 The")
-    person.click("Use another application", "summary")
-    person.click("Get a key", "button")
+    person.close_dialogs()
+    person.get_key()
     person.see("It has a key already")
+    person.close_dialogs()
     person.click("Scanner", "a")
+    person.tab("Keys")
     assert person.see("API key", "table").text.count("Revoke") == 1
+    person.click("Add a key", "button")
     assert not person.see("Sandbox (its APIs have none)", "option").is_enabled()
     key_is_not_named_at_an_api_for_tokens(person)
 
     person.go(f"/publisher/apis/{api}/overview")
     person.see_in_usage("Scanner (admin)")
+    person.tab("Compare")
     person.write("input[type=file]", os.environ["TMP"] + "/swagger/store.yaml")
     person.click("Compare", "button")
     person.see("Scanner (admin)", "table[@aria-label='Removed operations']")
+    person.tab("Settings")
     person.picture("manage")
     person.click("Deprecate", "button")
     person.see("End date", "dialog")
@@ -386,8 +451,10 @@ def publisher(person: Person) -> None:
 
 
 def leaked_key(person: Person, api: str, key: str) -> None:
-    person.go(f"/devportal/publisher/{api}")
+    person.go(f"/devportal/publisher/{api}/subscribers")
     person.click("Scanner", "table[@aria-label='Subscribers']//a")
+    person.see("Scanner", "h1")
+    person.tab("Keys")
     person.see("Revoke", "button")
     person.click("Manage", "nav/a")
     person.see("The whole API key", "label").find_element(By.TAG_NAME, "input").send_keys(key, Keys.ENTER)
@@ -396,7 +463,16 @@ def leaked_key(person: Person, api: str, key: str) -> None:
     person.click("Customers", "nav/a")
     person.click("Scanner", "table[@aria-label='Customers']//a")
     person.see("Scanner", "h1")
+    person.tab("Keys")
     assert not person.driver.find_elements(By.XPATH, "//button[.='Revoke']")
+
+
+def user_create(user: str) -> None:
+    """Creates the record that a sign-in leaves."""
+    name = "portal-user-" + hashlib.sha256(user.encode()).hexdigest()[:32]
+    binding = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"user": user, "email": f"{user}@example.com"},
+               "metadata": {"namespace": "wso2", "name": name, "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"}}}
+    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(binding), text=True, check=True)
 
 
 def transfer(person: Person) -> None:
@@ -409,10 +485,8 @@ def transfer(person: Person) -> None:
         person.see("Saved.")
 
     for user in ("ann", "bob"):
-        name = "portal-user-" + hashlib.sha256(user.encode()).hexdigest()[:32]
-        binding = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"user": user, "email": f"{user}@example.com"},
-                   "metadata": {"namespace": "wso2", "name": name, "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"}}}
-        subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(binding), text=True, check=True)
+        user_create(user)
+    person.tab("Settings")
     begin("an")
     person.see("Nobody has signed in as “an”. Check the user name")
     begin("group:typo")

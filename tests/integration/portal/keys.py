@@ -3,8 +3,6 @@ import os
 import subprocess
 
 from devportal import PATIENCE_S, Person, curl, run
-from selenium.webdriver.common.by import By
-from selenium.webdriver.common.keys import Keys
 
 
 def expect(person: Person, key: str, *statuses: int) -> None:
@@ -14,33 +12,32 @@ def expect(person: Person, key: str, *statuses: int) -> None:
     person.wait(f"the statuses {statuses}", lambda _: (status("v1"), status("v2")) == statuses, 0.5)
 
 
-def copy_key(person: Person) -> str:
-    person.driver.execute_script("navigator.clipboard.writeText = async text => { window.copied = text }")
-    person.see("Copy the API key now", "p").find_element(By.XPATH, "following-sibling::dl//button").send_keys(Keys.ENTER)
-    return str(person.wait("the copied key", lambda driver: driver.execute_script("return window.copied")))
-
-
-def open_application(person: Person) -> None:
+def open_application(person: Person, tab: str) -> None:
     person.go("/devportal/applications")
     person.click("Till", "a")
+    person.tab(tab)
 
 
 def add_key(person: Person, name: str) -> str:
-    open_application(person)
-    person.see("Name of the key", "label").find_element(By.TAG_NAME, "input").send_keys(name)
-    person.click("API key", "option")
-    person.click("Add a key", "button")
-    return copy_key(person)
+    open_application(person, "Usage")
+    return person.add_api_key(name)
+
+
+def get_secret(person: Person, api: str, new_application: str = "") -> None:
+    person.go(f"/devportal/apis/{api}")
+    person.open_key_form()
+    person.click("Client secret", "dialog//label")
+    person.submit_key_form(new_application)
 
 
 def subscribe(person: Person, api: str) -> None:
-    person.go(f"/devportal/apis/{api}")
-    person.click("Get a key", "button")
+    get_secret(person, api)
     person.see("It has a client secret already")
+    person.click("Done", "button")
 
 
 def begin_to_leave_v1(person: Person) -> None:
-    open_application(person)
+    open_application(person, "Subscriptions")
     person.click("Unsubscribe", "tr[contains(., 'Store v1')]//button")
 
 
@@ -53,19 +50,20 @@ def pin_image(stage_version: int) -> None:
 
 def move(person: Person, v1: str, v2: str) -> tuple[str, str]:
     """Returns a key for v2, and one for both versions."""
-    person.go(f"/devportal/apis/{v1}")
-    person.get_key("Till")
+    get_secret(person, v1, "Till")
     person.see("Copy the secret now")
     old = add_key(person, "<b>old</b>")
     subscribe(person, v2)
     person.see(f"<b>old</b> …{old[-4:]} does not cover this API")
     person.picture("keys-offer")
     expect(person, old, 200, 403)
-    person.click("Create an API key for this API", "button")
-    new = copy_key(person)
+    person.get_key()
+    new = person.copy("dialog//dl")
     expect(person, new, 403, 200)
 
     both = add_key(person, "both")
+    assert "Store v2" not in person.see("Store v1", "tr[contains(., 'old')]").text
+    assert "Store v2" in person.see("Store v1", "tr[contains(., 'both')]").text
     begin_to_leave_v1(person)
     person.see(f"<b>old</b> …{old[-4:]} is revoked, and stops working at Store v1.", "dialog")
     person.see(f"both …{both[-4:]} stops working at Store v1, and keeps working at Store v2.", "dialog")
@@ -99,12 +97,12 @@ def block_and_delete(person: Person, v1: str, new: str) -> None:
     last = add_key(person, "last")
     person.click("Revoke", "tr[contains(., 'last')]//button")
     person.see("refused at Store v2 and Store v1 within", "dialog")
-    person.go(f"/devportal/publisher/{v1}")
+    person.go(f"/devportal/publisher/{v1}/subscribers")
     person.click("Block", "table[@aria-label='Subscribers']//button")
     assert f"last …{last[-4:]} is revoked, and stops working at Store v2 and Store v1." in person.confirm()
     expect(person, last, 401, 401)
     expect(person, new, 403, 200)
-    open_application(person)
+    open_application(person, "Settings")
     person.click("Delete this application", "button")
     person.see("Secret 1", "dialog")
     assert f"API key …{new[-4:]} is revoked, and stops working at Store v2." in person.confirm()
@@ -121,12 +119,11 @@ def undo_a_join(person: Person, v2: str) -> None:
     made = send("POST", "/api/am/publisher/v1/apis", {"name": "Draft", "version": "v1", "context": "/draft"})["id"]
     assert send("PUT", f"/api/portal/v1/apis/{made}/join", {"api": v2})["state"] == "joined"
     send("POST", f"/api/am/publisher/v1/apis/change-lifecycle?apiId={made}&action=Publish", {})
-    person.go(f"/devportal/apis/{made}")
-    person.get_key("Till")
+    get_secret(person, made, "Till")
     person.see("Copy the secret now")
     key = add_key(person, "joined")
     expect(person, key, 403, 200)
-    person.go(f"/devportal/publisher/{made}")
+    person.go(f"/devportal/publisher/{made}/settings")
     person.click("Undo the join", "button")
     person.see("Till of admin", "dialog")
     person.picture("keys-undo-join")

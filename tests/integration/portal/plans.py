@@ -55,15 +55,18 @@ def visitor_compares_plans(person: Person) -> str:
 def subscriber_reaches_the_limit(person: Person, api: str) -> str:
     """Returns client id and secret."""
     sign_in(person, "bob", f"/devportal/apis/{api}")
+    person.open_key_form()
     fill(person, "Name of the application", "Till")
     fill(person, "Contact", CONTACT)
     person.click("Team sales", "option")
     person.picture("plans")
-    person.click("Get a key", "button")
+    person.submit_key_form()
     client = f"{person.value_of('Client ID')}:{person.value_of('Client secret')}"
+    person.click("Done", "button")
     person.see("5 of 5", ACCESS)
     assert statuses(token_get(client), 7) == [200] * 5 + [429] * 2
     person.click("Till", "a")
+    person.tab("Subscriptions")
     see_after_reload(person, "0 of 5 until")
     see_after_reload(person, "Cost units: 9,000 of 9,000 until")
     person.click("Change plan", "button")
@@ -86,11 +89,14 @@ def team_keeps_the_application(person: Person, api: str, client: str) -> None:
     fill(person, "Name", "Scanner")
     person.picture("teams")
     person.click("Create", "button")
+    person.tab("Settings")
     person.click("Transfer", "button")
     assert "Give Scanner to team sales?" in person.confirm()
     person.see("all its members share")
     person.go(application)
+    person.tab("Keys")
     assert client.startswith(person.value_of("Client ID"))
+    person.tab("Usage")
     person.see("429, code 900804")
     person.picture("team-application")
     person.go(f"/devportal/apis/{api}")
@@ -127,6 +133,7 @@ def publisher_changes_the_plan(person: Person, client: str, application: str) ->
 
     sign_in(person, "ann", "/devportal/publisher")
     person.click("v1", "a")
+    person.tab("Subscribers")
     person.click("Change plan", "button")
     person.click("starter", "dialog//label")
     person.confirm()
@@ -134,7 +141,18 @@ def publisher_changes_the_plan(person: Person, client: str, application: str) ->
     person.wait("the smaller plan", lambda _: statuses(before, 1) == [429])
 
 
+def suspension_names_the_applications_of_teams(person: Person) -> None:
+    back = person.driver.current_url.removeprefix(PORTAL)
+    person.click("Customers", "nav/a")
+    fill(person, "Name or address", "cat")
+    person.click("Suspend", "tr[td[1][contains(., 'cat')]]//button")
+    assert "Till (team sales)" in person.see("These applications of their teams keep working", "dialog").text
+    person.picture("suspend")
+    person.go(back)
+
+
 def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
+    person.tab("Settings")
     person.click("Deprecate", "button")
     date = person.see("End date", "dialog//label").find_element(By.TAG_NAME, "input")
     person.driver.execute_script("arguments[0].value = '2099-01-01'", date)  # typing depends on the locale
@@ -147,7 +165,7 @@ def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
 
     person.click("The page that developers see", "a")
     person.see("ends on 1 Jan 2099. It takes no new subscribers. Its successor is Online-Store v2.")
-    person.go(f"/devportal/publisher/{api}")
+    person.go(f"/devportal/publisher/{api}/settings")
     person.click("Undo the deprecation", "button")
     person.see("It is published")
     person.wait("no header Deprecation", lambda _: "Deprecation" not in curl("-i", PRODUCTS))
@@ -157,24 +175,27 @@ def developer_keeps_the_chosen_application(person: Person, api: str) -> None:
     """The choice survives a reload, and can still be changed while the API is deprecated."""
     def choose(application: str) -> None:
         sign_in(person, "cat", f"/devportal/apis/{api}")
-        person.click("Use another application", "summary")
+        person.open_key_form()
         person.click(application, "option")
-        person.click("Get a key", "button")
+        person.submit_key_form()
         person.see(f"are sent as {application}.")
         person.driver.refresh()
         assert f"are sent as {application}." in person.see("are sent as", "p").text
 
     choose("Scanner")
-    sign_in(person, "ann", f"/devportal/publisher/{api}")
+    sign_in(person, "ann", f"/devportal/publisher/{api}/settings")
     person.click("Deprecate", "button")
     person.confirm()
     choose("Till")
+    person.open_key_form()
     assert not person.driver.find_elements(By.XPATH, "//option[.='A new one']")
+    person.close_dialogs()
     person.click("Applications", "a")
     person.click("Scanner", "a")
+    person.tab("Subscriptions")
     person.click("Unsubscribe", "button")
     person.confirm()
-    sign_in(person, "ann", f"/devportal/publisher/{api}")
+    sign_in(person, "ann", f"/devportal/publisher/{api}/settings")
     person.click("Undo the deprecation", "button")
     person.see("It is published")
 
@@ -184,7 +205,7 @@ def publisher_joins_an_import_and_undoes_it(person: Person) -> None:
         const headers = {'Content-Type': 'application/json', 'X-Requested-With': 'test'}
         const body = JSON.stringify({name: '<i>Draft</i>', version: 'v2', context: '/draft'})
         fetch('/api/am/publisher/v1/apis', {method: 'POST', headers, body}).then(response => response.json()).then(arguments[0])""")
-    person.go(f"/devportal/publisher/{made['id']}")
+    person.go(f"/devportal/publisher/{made['id']}/settings")
     person.see("The import will join the first API")
     person.see("Running API", "label").find_element(By.XPATH, ".//option[contains(., 'Online-Store v2')]").click()
     person.click("Join", "button")
@@ -225,6 +246,7 @@ def team_manages_only_its_apis(person: Person, client: str) -> None:
     person.click("Manage", "nav/a")
     person.see("2 APIs")
     person.click("Online-Store v1", "a")
+    person.tab("Subscribers")
     token = token_get(client)
     person.click("Change plan", "button")
     person.click("business", "dialog//label")
@@ -237,7 +259,8 @@ def team_manages_only_its_apis(person: Person, client: str) -> None:
     person.wait("the same token works again", lambda _: statuses(token, 1) == [200])
 
     person.see("Active", "table[@aria-label='Subscribers']")
-    person.click("Block", "button[not(ancestor::table)]")
+    person.tab("Settings")
+    person.click("Block", "button")
     person.confirm()
     person.wait("the override", lambda _: 'user "sam" has set the state of /store/v1/ to "BLOCKED"' in status_for_author(), 1)
     assert "its state in the portal is BLOCKED" in status_for_author()
@@ -262,6 +285,7 @@ def main() -> None:
         application = person.driver.current_url.removeprefix(PORTAL)
         team_keeps_the_application(person, api, client)
         publisher_changes_the_plan(person, client, application)
+        suspension_names_the_applications_of_teams(person)
         publisher_deprecates_and_undoes_it(person, api)
         developer_keeps_the_chosen_application(person, api)
         publisher_joins_an_import_and_undoes_it(person)

@@ -34,7 +34,7 @@ def publish(person: Person, name: str, document: dict, **spec: object) -> None:
 def visit(person: Person, title: str, paths: dict | None = None, **spec: object) -> None:
     publish(person, title.lower(), {"openapi": "3.1.0", "info": {"title": title, "version": "v1", "description": ""}, "paths": paths or {}}, **spec)
     person.go("/devportal/")
-    person.click(title, "h3/a")
+    person.click(title, "h2/a")
 
 
 def texts(person: Person, css: str) -> list[str]:
@@ -50,11 +50,11 @@ def assert_inert(person: Person) -> None:
 
 def read_catalogue(person: Person) -> None:
     person.go("/devportal/")
-    person.see("Travel", "h2")
+    person.see("Travel", "li")
     size = person.driver.execute_script("return performance.getEntries().reduce((n, entry) => n + (entry.transferSize ?? 0), 0)")
     assert 10_000 < size <= MAX_CATALOGUE_BYTES, size
-    assert texts(person, ".apis > li")[0].split() == ["FerryBook", "a", "crossing.v2", "v1"]
-    person.click("Ferry", "h3/a")
+    assert person.see("Travel", "li").text.split("\n") == ["F", "Ferry", "Travel", "Book a crossing.", "v2", "v1"]
+    person.click("Ferry", "h2/a")
 
 
 def read_overview(person: Person) -> None:
@@ -129,7 +129,7 @@ def read_tools(person: Person) -> None:
     operations = [{"method": "GET", "path": "/boats", "summary": HOSTILE[:60], "tool": "list_boats", "open": True}, {"method": "PUT", "path": "/boats"}]
     publish(person, "boats", {"openapi": "3.0.0", "info": {"title": "Boats", "version": "v1", "description": ""}, "paths": {}}, operations=operations)
     person.go("/devportal/")
-    person.click("Boats", "h3/a")
+    person.click("Boats", "h2/a")
     person.see("Tools for AI agents", "h2")
     assert texts(person, "table[aria-label=Tools] tbody code") == ["list_boats"]
     assert_inert(person)
@@ -161,6 +161,14 @@ def read_other_issuer(person: Person) -> None:
     visit(person, "Crew", operations=[operation], security=["jwt"], plans=[{"name": "starter", "limit": {"count": 5, "seconds": 60}}])
     person.open("List the crew")
     person.see("cannot get a key or choose a plan here. Tokens come from https://id.example.", "section[@aria-label='Your access']")
+
+
+def read_api_for_consumers(person: Person) -> None:
+    key = {"name": "api_key", "in": "header", "consumersOnly": True}
+    visit(person, "Jobs", operations=[{"method": "GET", "path": "/jobs", "summary": "List jobs", "security": ["apiKey"], "apiKey": key}], security=["apiKey"])
+    person.open("Authentication")
+    person.see("Ask the publisher for an API key.", "section[@aria-label='Your access']")
+    assert "Get a key" not in person.text()
 
 
 def call_from_a_refused_address(person: Person) -> None:
@@ -211,7 +219,7 @@ def visitor(person: Person) -> None:
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
-                 read_limits, read_other_issuer, call_from_a_refused_address, read_optional_field, read_brand):
+                 read_limits, read_other_issuer, read_api_for_consumers, call_from_a_refused_address, read_optional_field, read_brand):
         step(person)
 
 

@@ -1,12 +1,12 @@
 // The caller's own access, beside each view: the key, the plan, the remaining quota, and the calls of this operation.
 import {el, facts, show} from '../dom.js'
-import {keyPanel} from '../key.js'
 import {hasPlans, planSummary} from '../plans.js'
 import {quotaDays, quotaView} from '../quota.js'
 import {get, portal} from '../server.js'
 import {planNews, suspensionNews} from '../upgrade.js'
 import {callsOf, periodOf, readUsage} from '../usage.js'
 import {counted} from '../words.js'
+import {keyPanel} from './subscribe.js'
 
 const DAYS = 7
 const COUNTED_MS = 35000 // until a call is in the usage
@@ -26,8 +26,9 @@ async function readAccess(api, id) {
 	return {application, subscription, report, row, quotaRow: row === null && days > DAYS ? rowOf(await read(days)) : row}
 }
 
-// {view(operation), refresh(), subscription()}. There is one card, so a new secret stays visible from one view to the next.
-export function accessCard(api, credentials) {
+// {view(operation), refresh(), subscription(), keyButton(kind)}. All views share one card, so that it is loaded only once.
+export function accessCard(context) {
+	const {api, credentials} = context
 	const key = el('div', {})
 	const usage = el('div', {})
 	const news = el('div', {})
@@ -35,6 +36,7 @@ export function accessCard(api, credentials) {
 	let access = {} // its rows are null without calls, and undefined if the usage is not known
 	let timer
 	let operation
+	let panel
 
 	function showUsage() {
 		const {application, subscription, report, row, quotaRow} = access
@@ -47,7 +49,7 @@ export function accessCard(api, credentials) {
 
 	async function load() {
 		const {application} = credentials
-		const found = application && await readAccess(api, application).catch(() => null)
+		const found = application && await readAccess(api, application.id).catch(() => null)
 		if (application !== credentials.application) return
 		access = found ?? {}
 		showUsage()
@@ -60,14 +62,15 @@ export function accessCard(api, credentials) {
 	}
 
 	// As it is now: a publisher may have changed the plan while the page was open.
-	const subscription = async () => credentials.application && (await readSubscription(api, credentials.application)).subscription
+	const subscription = async () => credentials.application && (await readSubscription(api, credentials.application.id)).subscription
 
 	credentials.addEventListener('change', load)
-	keyPanel(api, credentials).catch(error => error.message).then(panel => {
-		show(key, panel)
+	keyPanel(context, () => operation).catch(error => ({view: error.message})).then(result => {
+		panel = result
+		show(key, panel?.view)
 		card.hidden = !panel
 	})
-	return {refresh, subscription, view: shown => {
+	return {refresh, subscription, keyButton: kind => panel?.keyButton?.(kind), view: shown => {
 		operation = shown
 		showUsage()
 		return card

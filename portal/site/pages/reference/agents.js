@@ -21,7 +21,7 @@ function serverOf(api, tools, secret) {
 	if (secured.some(tool => tool.issuers) && api.authHeader.toLowerCase() === 'authorization') return {url, hint: 'The client asks you to sign in.'}
 	if (key) {
 		const value = secret ?? 'YOUR_API_KEY'
-		const rest = {kind: 'apiKey', hint: 'Replace YOUR_API_KEY with a key of your application.'}
+		const rest = {kind: !key.consumersOnly && 'apiKey', hint: `Replace YOUR_API_KEY with a key ${key.consumersOnly ? 'from the publisher' : 'of your application'}.`}
 		if (key.in === 'query') return {url: `${url}?${encodeURIComponent(key.name)}=${value}`, ...rest}
 		return {url, headers: key.in === 'cookie' ? {Cookie: `${key.name}=${value}`} : {[key.name]: value}, ...rest}
 	}
@@ -48,8 +48,8 @@ function configurationView(api, tools, credentials) {
 	const {noun, days} = LASTING[server.kind] ?? {}
 	async function fill() {
 		const {application} = credentials
-		if (!application) throw new Error('Press “Get a key” first.')
-		const secret = server.kind === 'token' ? (await issueToken(application, api, days * DAY_S)).accessToken : await issueApiKey(application, days * DAY_S, [api.id])
+		if (!credentials.canIssue(server.kind)) throw new Error(application ? 'A token needs a client secret. Add one on the page of the application.' : 'Press “Get a key” first.')
+		const secret = server.kind === 'token' ? await issueToken(application.id, api, days * DAY_S) : await issueApiKey(application.id, days * DAY_S, [api.id])
 		show(place, clients(api, serverOf(api, tools, secret)), el('p', {}, el('strong', {}, `Copy it now: the ${noun} is not shown again.`),
 			` It expires on ${day(now() + days * DAY_S)}. To end it earlier, revoke ${server.kind === 'token' ? 'all production secrets' : 'it'} on the page of the application.`))
 	}

@@ -1,6 +1,5 @@
 // The inputs of the console. Each field is {view, apply(request)}, and adds its part to the request that samples.js describes.
 import {el, select, show} from '../dom.js'
-import {takesTokens} from '../key.js'
 import {entries, flatten, isFile, isJson, isObject, list, typeOf} from './document.js'
 import {examplesOf, givenValue, isHidden, parseExactly, valueOf} from './example.js'
 
@@ -53,7 +52,7 @@ function parameterField(root, parameter) {
 }
 
 // The portal does not forward cookies. Credentials and the body have fields of their own.
-export function parameterFields({root, api}, {enforced}, parameters) {
+function parameterFields({root, api}, {enforced}, parameters) {
 	const reserved = ['content-type', api.authHeader, enforced.apiKey?.name].map(name => name?.toLowerCase())
 	return parameters.filter(({name, in: where}) => (['path', 'query', 'querystring'].includes(where) || where === 'header' && HEADER_NAME.test(name)) && !reserved.includes(name.toLowerCase()))
 		.map(parameter => parameterField(root, parameter))
@@ -72,7 +71,7 @@ function formBody(root, type, schema, example) {
 
 function textBody(type, example) {
 	const problem = el('p', {class: 'bad', 'aria-live': 'polite'})
-	const input = el('textarea', {spellcheck: 'false', rows: Math.min(14, (example?.text ?? '').split('\n').length + 1), oninput: () => {
+	const input = el('textarea', {spellcheck: 'false', rows: Math.min(18, Math.max(6, (example?.text ?? '').split('\n').length + 1)), oninput: () => {
 		try {
 			if (isJson(type) && input.value.trim()) JSON.parse(input.value)
 			show(problem)
@@ -80,7 +79,7 @@ function textBody(type, example) {
 			show(problem, `This is not valid JSON: ${error.message}`)
 		}
 	}}, example?.text)
-	return {view: [labelled('Body', type, input), problem], body: () => input.value && {type, text: input.value}}
+	return {view: [labelled('Content', type, input), problem], body: () => input.value && {type, text: input.value}}
 }
 
 function mediaBody(root, media, example) {
@@ -89,11 +88,11 @@ function mediaBody(root, media, example) {
 	if (/^(multipart\/form-data|application\/x-www-form-urlencoded)/.test(type) && entries(schema.properties).length) return formBody(root, type, schema, example)
 	if (!isFile(schema) && !/^(image|audio|video)\/|octet-stream|pdf|zip/.test(type)) return textBody(type, example)
 	const {input, values} = control(root, {type: 'file'}, {required: true})
-	return {view: labelled('Body', type, input), body: () => ({type, file: values()[0]})}
+	return {view: labelled('File', type, input), body: () => ({type, file: values()[0]})}
 }
 
-// `choice` selects among the media types and their named examples; null if there is only one.
-export function bodyField(root, {content}) {
+// choice() returns a control that selects among the media types and their named examples, or null if there is only one.
+function bodyField(root, {content}) {
 	const options = content.flatMap(media => {
 		const examples = examplesOf(root, media, 'request')
 		return (examples.length ? examples : [undefined]).map(example => ({media, example,
@@ -102,35 +101,24 @@ export function bodyField(root, {content}) {
 	if (!options.length) return null
 	const view = el('div', {})
 	let current
-	const use = i => show(view, (current = mediaBody(root, options[i].media, options[i].example)).view)
+	let chosen
+	function use(i) {
+		chosen = i
+		current = mediaBody(root, options[i].media, options[i].example)
+		show(view, current.view)
+	}
 	use(0)
 	return {view, required: true, apply: request => { request.body = current.body() },
-		choice: options.length > 1 ? select({'aria-label': 'Example of the body', onchange: event => use(event.target.value)}, options.map(({name}, i) => [i, name])) : null}
+		choice: () => options.length > 1 ? select({'aria-label': 'Example of the body', onchange: event => use(Number(event.target.value))}, options.map(({name}, i) => [i, name]), chosen) : null}
 }
 
-// ---- credentials ----
+// ---- all of them ----
 
-// The page fills it in and renews it, until the user enters another value.
-function secretField(credentials, {kind, label, variable, prefix = ''}, {name, in: where}) {
-	const input = el('input', {autocomplete: 'off', spellcheck: 'false', placeholder: kind ? 'Get a key, or paste one' : 'Paste one'})
-	let filled = ''
-	return {secret: input, required: true, view: labelled(label, name, input),
-		apply: request => request[where === 'query' ? 'query' : 'headers'].push([name, input.value.trim() ? prefix + input.value.trim() : {prefix, variable}]),
-		renew: async () => {
-			if (kind && (!input.value || input.value === filled)) input.value = filled = await credentials.get(kind) ?? ''
-		}}
-}
+export const emptyRequest = ({api, address}, {method, path}) => ({method, address, path, query: [], headers: [], insecure: api.selfSigned})
 
-function passwordField(header) {
-	const user = el('input', {autocomplete: 'off', required: true})
-	const password = el('input', {autocomplete: 'new-password', type: 'password', required: true})
-	return {required: true, view: [labelled('User name', 'at this API', user), labelled('Password', '', password)],
-		apply: request => { request.basic = {header, user: user.value, password: password.value} }}
-}
-
-export function credentialFields({api, credentials}, {security, apiKey, issuers}) {
-	const token = {kind: (!issuers || security.includes('oauth')) && 'token', label: 'Access token', variable: 'TOKEN', prefix: 'Bearer '}
-	const key = apiKey && secretField(credentials, {kind: 'apiKey', label: 'API key', variable: 'API_KEY'}, apiKey)
-	const other = takesTokens(security) ? secretField(credentials, token, {name: api.authHeader}) : security.includes('basic') && passwordField(api.authHeader)
-	return (apiKey?.required ? [other, key] : [other || key]).filter(Boolean)
+// Returns {parameters, body, fields}. fields has both the parameters and the body, which may be null.
+export function operationFields(context, operation, details) {
+	const parameters = parameterFields(context, operation, details.parameters)
+	const body = ['GET', 'HEAD'].includes(operation.method) ? null : bodyField(context.root, details.body)
+	return {parameters, body, fields: body ? [...parameters, body] : parameters}
 }

@@ -4,10 +4,10 @@ import {faultsOf} from '../codes.js'
 import {copyButton, el, facts, lazyDetails, select, show, soft, table, tabs} from '../dom.js'
 import {link, markdown} from '../markdown.js'
 import {limitScope, limitText, operationName, statusMark, waysText} from '../words.js'
-import {requestView} from './console.js'
 import {detailsOf, flatten, text} from './document.js'
 import {examplesOf} from './example.js'
 import {withLimitResponse} from './limits.js'
+import {requestView} from './request.js'
 import {expandButton, parametersView, schemaView, typeView} from './schema.js'
 
 const PLACES = {path: 'Path parameters', query: 'Query parameters', querystring: 'Query string', header: 'Headers', cookie: 'Cookies'}
@@ -55,9 +55,9 @@ function responsesView(context, {responses}, enforced) {
 const callbacksView = (context, {callbacks}) => callbacks.length > 0 && [el('h2', {}, 'Callbacks'), callbacks.map(callback => lazyDetails(operationName(callback), () =>
 	[markdown(callback.written.description ?? callback.written.summary), requestParts(context, detailsOf(context.root, callback), 'h3')]))]
 
-function requirements({api}, {open, signIn, security, apiKey, issuers, scopes, limit}) {
+function requirements({api, base}, {open, signIn, security, apiKey, issuers, scopes, limit}) {
 	return api.hasGateway && facts(
-		['Credentials', open ? (signIn ? 'a sign-in' : 'none') : waysText(security, apiKey?.required ? ' and ' : ', or '), issuers && ` of ${issuers.join(' or ')}`,
+		['Credentials', open ? (signIn ? 'a sign-in' : 'none') : security.length > 0 && el('a', {href: `${base}/authentication`}, waysText(security, apiKey?.required ? ' and ' : ', or ')), issuers && ` of ${issuers.join(' or ')}`,
 			signIn && !open && ', and a sign-in'],
 		['Scope', scopes?.map((scope, i) => [i > 0 && ' ', el('code', {}, scope)])],
 		['Limit', limitText(limit ?? api.limit), ` for ${limitScope(limit ?? api.limit ?? {})}, counted for ${limit ? 'this operation' : 'the whole API'}`])
@@ -88,14 +88,15 @@ export function operationView(context, operation) {
 	const details = detailsOf(context.root, operation)
 	const toExamples = event => event.target.closest('.columns').querySelector('.examples').scrollIntoView()
 	if (enforced) details.responses = withLimitResponse(context.api, enforced, details.responses)
+	const {sample, tryButton} = enforced ? requestView(context, operation, details) : {}
 	return columns(
 		[el('h1', {}, operation.title, ' ', written.deprecated === true && el('span', {class: 'mark warn'}, 'Deprecated')),
-			el('p', {class: 'endpoint'}, operationName(operation), !enforced && el('span', {class: 'mark'}, 'Webhook'), copyButton(() => location.href, 'Copy link')),
+			el('p', {class: 'endpoint'}, operationName(operation), !enforced && el('span', {class: 'mark'}, 'Webhook'), copyButton(() => location.href, 'Copy link'), tryButton),
 			!enforced && soft('The API sends this request to your server.'),
 			text(written.description).trim().replace(/\.$/, '') !== operation.title && markdown(written.description, {level: 2}), externalDocs(written),
 			enforced && requirements(context, enforced), el('button', {type: 'button', class: 'small jump', onclick: toExamples}, 'Go to samples')],
 		[requestParts(context, details, 'h2'), el('h2', {}, enforced ? 'Responses' : 'Responses of your server'), responsesView(context, details, enforced), callbacksView(context, details)],
-		enforced ? [!enforced.open && context.access.view(operation), requestView(context, operation, details), responseCard(context.root, details)]
+		enforced ? [!enforced.open && context.access.view(operation), sample, responseCard(context.root, details)]
 			: exampleCard('Request example', context.root, details.body.content, 'request'))
 }
 

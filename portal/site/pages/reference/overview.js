@@ -1,7 +1,6 @@
 // The first view of an API, and the view of a tag.
-import {codeBlock} from '../code.js'
-import {copyButton, el, facts, lazyDetails, soft} from '../dom.js'
-import {takesTokens, tokenCommand} from '../key.js'
+import {copyButton, el, facts, soft} from '../dom.js'
+import {scopesOf, takesTokens} from '../key.js'
 import {link, markdown} from '../markdown.js'
 import {hasPlans, planList} from '../plans.js'
 import {portal, store} from '../server.js'
@@ -22,10 +21,10 @@ function contents({operations, groups, isSmall}, api) {
 }
 
 // As the gateway enforces it, which the document's own text may contradict.
-function securityFacts({api, tokenService}) {
+function securityFacts({api, base}) {
 	const key = api.operations.find(operation => operation.apiKey)?.apiKey
 	const issuers = [...new Set(api.operations.flatMap(operation => operation.issuers ?? []))]
-	const scopes = [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
+	const scopes = scopesOf(api)
 	return [facts(
 		['Address', api.address ? [el('code', {}, api.address), ' ', copyButton(() => api.address)] : api.hasGateway ? 'none outside of the cluster' : 'no gateway serves it yet'],
 		['Credentials', api.hasGateway && (waysText(api.security) || 'none')],
@@ -34,7 +33,7 @@ function securityFacts({api, tokenService}) {
 		['API key', key && [el('code', {}, key.name), ` in the ${key.in}`]],
 		['Scopes', scopes.length > 0 && scopes.map(scope => [el('code', {}, scope), ' '])],
 		['Limit', limitText(api.limit), api.limit && ` for ${limitScope(api.limit)}`]),
-	api.takesPortalTokens && lazyDetails('How a program gets a token', () => codeBlock(tokenCommand(tokenService, scopes)))]
+	api.security.length > 0 && el('p', {}, el('a', {href: `${base}/authentication`}, 'How to authenticate'))]
 }
 
 function aboutFacts({api, root}) {

@@ -1,11 +1,11 @@
 // The reference of one API: a sidebar, and one view at a time.
 import {failure} from '../action.js'
 import {el, show} from '../dom.js'
-import {Credentials, takesTokens} from '../key.js'
-import {get, portal, store} from '../server.js'
+import {Credentials} from '../key.js'
 import {apiText, day, operationKey} from '../words.js'
 import {accessCard} from './access.js'
-import {object, outlineOf} from './document.js'
+import {authenticationView} from './authentication.js'
+import {loadContext} from './context.js'
 import {modelView, operationView} from './operation.js'
 import {overviewView, tagView} from './overview.js'
 import {sidebar} from './sidebar.js'
@@ -28,19 +28,13 @@ function pager(order, item) {
 	return i >= 0 && order.length > 1 && el('nav', {class: 'pager', 'aria-label': 'Neighbours'}, link(order[i - 1], 'Previous'), link(order[i + 1], 'Next'))
 }
 
-const takesPortalTokens = ({security, operations}) => security.includes('oauth') ||
-	takesTokens(security) && (!operations.length || operations.some(operation => !operation.open && !operation.issuers && takesTokens(operation.security ?? security)))
-
-// An API without a document is still listed, with the operations of its gateway.
-async function load(id, base) {
-	const [listed, written, tokenService] = await Promise.all([get(portal(`/apis/${id}`)),
-		get(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service'))])
-	const api = {...listed, takesPortalTokens: takesPortalTokens(listed)}
-	const root = object(written)
-	const outline = outlineOf(root, api, base)
-	const credentials = new Credentials(api)
-	return {api, root, outline, credentials, tokenService, access: accessCard(api, credentials),
-		address: api.address ?? `https://GATEWAY${api.context.replace(/\/$/, '')}`, schemaUrls: new Map(outline.schemas.map(({title, url}) => [title, url]))}
+// Adds the state of this visit to an API's context.
+async function load(id) {
+	const context = await loadContext(id)
+	context.credentials = new Credentials(context.api)
+	context.drafts = new Map()
+	context.access = accessCard(context)
+	return context
 }
 
 // [title, content]. Addresses of WSO2's portal, such as /overview, show the first view.
@@ -50,15 +44,15 @@ function viewAt(context, url) {
 	const name = apiText(api)
 	const order = [...new Set(groups.flatMap(group => group.operations))]
 	if (at(operations)) return [`${at(operations).title} · ${name}`, [operationView(context, at(operations)), pager(order, at(operations))]]
+	if (url === `${context.base}/authentication`) return [`Authentication · ${name}`, authenticationView(context)]
 	if (at(groups)) return [`${at(groups).title} · ${name}`, tagView(at(groups))]
 	if (at(schemas)) return [`${at(schemas).title} · ${name}`, modelView(context, at(schemas))]
 	return [name, [/\/(operations|webhooks|tags|schemas)\//.test(url) && el('p', {class: 'panel warn'}, 'This version of the API has nothing at this address.'), overviewView(context)]]
 }
 
 export async function apiPage(main, id) {
-	const base = `/devportal/apis/${id}`
-	const context = await load(id, base)
-	const contents = sidebar(context.api, context.outline, base)
+	const context = await load(id)
+	const contents = sidebar(context.api, context.outline, context.base)
 	const view = el('div', {class: 'view', tabindex: -1})
 	let lifetime // of the current view
 	main.className = 'reference'
@@ -72,6 +66,10 @@ export async function apiPage(main, id) {
 		try {
 			const [title, content] = viewAt({...context, signal: lifetime.signal}, location.pathname)
 			show(view, notice(context.api), content)
+			if (location.hash === '#try') {
+				history.replaceState(null, '', location.pathname)
+				view.querySelector('.try')?.click()
+			}
 			return title
 		} catch (error) {
 			show(view, el('h1', {}, 'This part of the document cannot be shown'), failure(error))

@@ -33,7 +33,7 @@ function urlOf({address, path, query}) {
 
 // ---- curl ----
 
-const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`
+export const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`
 
 function curlBody(body) {
 	if (body.file) return `--data-binary ${shellQuote(`@${body.file.name}`)}`
@@ -130,3 +130,5 @@ function go(request) {
 }
 
 export const LANGUAGES = {curl, Python: python, JavaScript: javascript, Go: go}
+
+export const withComment = (language, comment, code) => `${['curl', 'Python'].includes(language) ? '#' : '//'} ${comment}\n${code}`

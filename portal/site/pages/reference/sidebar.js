@@ -41,7 +41,8 @@ export function sidebar(api, {groups: tags, schemas, isSmall}, base) {
 	}
 
 	const sectionHeading = ({section}, i) => section && section !== groups[i - 1]?.section && headings[headings.push(el('p', {class: 'section'}, section)) - 1]
-	const list = el('div', {class: 'menu-list'}, el('a', {href: base}, 'Overview'), chapters, groups.map((group, i) => [sectionHeading(group, i) || null, group.element]))
+	const list = el('div', {class: 'menu-list'}, el('a', {href: base}, 'Overview'), chapters, el('a', {href: `${base}/authentication`}, 'Authentication'),
+		groups.map((group, i) => [sectionHeading(group, i) || null, group.element]))
 	const input = el('input', {type: 'search', placeholder: 'Filter', 'aria-label': 'Filter the contents', oninput: () => filter(input.value)})
 	const toggle = el('button', {type: 'button', class: 'small', 'aria-expanded': 'false', onclick: () => toggle.setAttribute('aria-expanded', String(toggle.ariaExpanded !== 'true'))}, 'Contents')
 	const element = el('nav', {class: 'sidebar', 'aria-label': 'Contents'}, el('div', {class: 'title'}, el('strong', {}, api.title), versionChoice(api), toggle), input, count, list)
