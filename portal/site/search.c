@@ -205,17 +205,22 @@ static struct json *instant_plan(struct txn *t, const struct entry *e)
 	return NULL;
 }
 
-/* Returns the API's first operations, for its card. */
-static struct json *preview_json(struct arena *a, const struct entry *e)
+/* Adds the number of the API's operations, and the first `max` of them. Routes have no pages, so
+ * they are left out. */
+static void preview_set(struct arena *a, struct json *api, const struct entry *e, size_t max)
 {
 	struct json *list = json_array(a);
+	int64_t n = 0;
 
 	json_foreach (o, e->operations) {
-		if (json_len(list) == MAX_OPERATIONS)
-			break;
-		json_add(list, site_operation(a, o));
+		if (operation_is_route(o))
+			continue;
+		if (json_len(list) < max)
+			json_add(list, site_operation(a, o));
+		n++;
 	}
-	return list;
+	json_set(a, api, "preview", list);
+	json_set_int(a, api, "operationCount", n);
 }
 
 void site_search(struct txn *t)
@@ -239,10 +244,9 @@ void site_search(struct txn *t)
 		operations_set(
 			a, api, &q, hit->api, is_within_api ? MAX_API_OPERATIONS : MAX_OPERATIONS);
 		json_set_bool(a, api, "authentication", authentication_score(a, &q, hit->api) > 0);
-		json_set_int(a, api, "operationCount", (int64_t)json_len(hit->api->operations));
 		json_set(a, api, "plan", instant_plan(t, hit->api));
-		if (q.n == 0 && hits.n <= MAX_PREVIEWED_APIS)
-			json_set(a, api, "preview", preview_json(a, hit->api));
+		preview_set(a, api, hit->api,
+			q.n == 0 && hits.n <= MAX_PREVIEWED_APIS ? MAX_OPERATIONS : 0);
 		json_add(list, api);
 	}
 	web_reply_json(a, &t->response, 200,

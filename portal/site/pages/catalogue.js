@@ -25,7 +25,7 @@ function card(versions) {
 		el('div', {class: 'name'}, initialsIcon(api.title), el('div', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
 			el('div', {class: 'soft'}, [category, operationCount > 0 && counted(operationCount, 'operation')].filter(Boolean).join(' · ')))),
 		el('p', {class: 'soft'}, lead(api.description)),
-		preview?.length > 0 && el('ul', {class: 'found'}, preview.map(operation => operationItem(api, operation))),
+		preview.length > 0 && el('ul', {class: 'found'}, preview.map(operation => operationItem(api, operation))),
 		el('div', {class: 'offer'}, el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(versionLink)),
 			plan?.limit && el('div', {class: 'soft'}, el('strong', {}, plan.title ?? plan.name), ` ${planLimit(plan)}`)))
 }

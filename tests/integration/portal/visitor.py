@@ -171,6 +171,15 @@ def read_api_for_consumers(person: Person) -> None:
     assert "Get a key" not in person.text()
 
 
+def read_api_with_only_routes(person: Person) -> None:
+    route = {"path": "/api/*", "route": True, "security": ["apiKey"], "apiKey": {"name": "key", "in": "query"}}
+    visit(person, "Proxy", operations=[route | {"method": method} for method in ("POST", "GET")], security=["apiKey"])
+    person.see("/proxy/api/*", "table[@aria-label='Routes']")
+    person.open("Authentication")
+    person.see("the query parameter key", "p")
+    assert person.copy("section[@aria-label='With an API key']").endswith("curl -k 'https://GATEWAY/proxy/api/*?key='\"$API_KEY\"")
+
+
 def call_from_a_refused_address(person: Person) -> None:
     visit(person, "Docks", operations=[{"method": "GET", "path": "/docks", "summary": "List docks", "open": True, "security": []}])
     person.see("List docks", "a")
@@ -219,7 +228,8 @@ def visitor(person: Person) -> None:
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
-                 read_limits, read_other_issuer, read_api_for_consumers, call_from_a_refused_address, read_optional_field, read_brand):
+                 read_limits, read_other_issuer, read_api_for_consumers, read_api_with_only_routes, call_from_a_refused_address,
+                 read_optional_field, read_brand):
         step(person)
 
 

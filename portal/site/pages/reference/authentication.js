@@ -19,6 +19,7 @@ function keySection({api}) {
 function scopesTable({api, outline}) {
 	const row = scope => {
 		const operations = outline.operations.filter(({enforced}) => enforced?.scopes?.includes(scope))
+		if (!operations.length) return [el('code', {}, scope), 'See the routes in the overview.']
 		return [el('code', {}, scope), [operations.slice(0, MAX_LINKS).map(({url, title}, i) => [i > 0 && ', ', el('a', {href: url}, title)]),
 			operations.length > MAX_LINKS && ` and ${counted(operations.length - MAX_LINKS, 'other')}`]]
 	}
@@ -46,10 +47,10 @@ function exampleCard(context, name, key) {
 export function authenticationView(context) {
 	const {api} = context
 	const heading = el('h1', {}, 'Authentication')
-	const open = api.operations.filter(operation => operation.open && !operation.signIn).length
+	const hasOpen = api.operations.some(operation => operation.open && !operation.signIn)
 	const signIn = api.operations.some(operation => operation.signIn) && el('p', {}, 'Some operations need a sign-in at the API’s own authentication service. Ask the publisher for an account.')
 	if (!api.security.length) return el('div', {class: 'single'}, heading, el('p', {}, api.hasGateway ? 'This API needs no key and no token.' : 'This section appears as soon as a gateway serves the API.'), signIn)
-	return columns([heading, soft('Each operation’s page names the credentials that it accepts.', open > 0 && ` ${counted(open, 'operation')} can be called without any.`), signIn],
+	return columns([heading, soft('This API accepts the credentials below, but a single operation may accept fewer.', hasOpen && ' Some need none.'), signIn],
 		[keySection(context), tokenSection(context), scopesTable(context), passwordSection(context), el('h2', {}, 'When a call is refused'), refusalsTable(api.security)],
 		[context.access.view(), exampleCard(context, 'With an API key', {apiKey: 'YOUR_API_KEY'}), exampleCard(context, 'With an access token', {clientId: 'YOUR_CLIENT_ID', secret: 'YOUR_CLIENT_SECRET'})])
 }

@@ -101,7 +101,7 @@ async function openDialog(context, {operation, wanted}, again) {
 		const {call, content} = newKeyView(key, context.tokenService, context, operation)
 		credentials.areInSamples = true
 		await again().catch(() => null) // the key must be shown in any case
-		return {content, buttons: call && !wanted && el('a', {class: 'button', href: `${call.operation.url}#try`}, 'Try it in the browser')}
+		return {content, buttons: call?.operation.url && !wanted && el('a', {class: 'button', href: `${call.operation.url}#try`}, 'Try it in the browser')}
 	}
 	keyDialog('Get a key', `Get a key for ${apiText(api)}`, [fields.view, kind.view], async showResult => {
 		const id = await fields.application()
