@@ -21,6 +21,7 @@ PORTAL = os.environ["PORTAL"]
 PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)
 MAX_CLICKS = 6
 CONSOLE = "dialog[@aria-label='Try it']"
+RESULT = "ul[@class='results']//a"
 
 
 class Person:
@@ -191,7 +192,7 @@ def is_accepted(token: str) -> bool:
 def first_answer(person: Person) -> None:
     person.go("/devportal")
     person.write("input[type=search]", "order")
-    person.click("/orders", "a")
+    person.click("/orders", RESULT)
     person.click("Get a key", "a")
     person.sign_in()
     person.see("Order something", "h1")
@@ -216,7 +217,7 @@ def sample(person: Person) -> None:
     person.click("Sign in", "a")
     person.sign_in()
     person.write("input[type=search]", os.environ["TITLE"] + " products")
-    person.click("/products", "a[not(contains(., '{'))]")
+    person.click("/products", RESULT + "[not(contains(., '{'))]")
     person.click("Try it", "button")
     person.click("Send", "button")
     person.see("This call needs a key")
@@ -239,7 +240,7 @@ def search(person: Person) -> None:
     person.write("input[type=search]", "nothing like this")
     person.see("No API and no operation has")
     person.go("/devportal/?q=all+products")
-    person.see("/products", "a")
+    person.see("/products", RESULT)
 
 
 def addresses(person: Person) -> None:
