@@ -92,7 +92,7 @@ export async function applicationPage(main, id) {
 	function fill(current) {
 		shown = current
 		usage.update(current)
-		show(news, suspensionNews(current), current.subscriptions.map(planNews))
+		show(news, suspensionNews(current, current.owner === who.user), current.subscriptions.map(planNews))
 		show(keys, keysView(current, report, again))
 		show(subscriptions, subscriptionsView(current, report?.rows, again))
 		show(settings, settingsView(current, who, again))

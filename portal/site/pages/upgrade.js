@@ -41,5 +41,6 @@ export function planNews({api, decision, policyChanged}) {
 		decision.reason && el('p', {class: 'lines reason'}, decision.reason))
 }
 
-export const suspensionNews = ({suspensionReason}) => suspensionReason && el('div', {class: 'panel news warn'},
-	el('p', {}, el('strong', {}, 'Your account is suspended.'), ' Your keys and tokens work again when a publisher resumes it.'), el('p', {class: 'lines reason'}, suspensionReason))
+// An administrator may also read the page of somebody else's application.
+export const suspensionNews = ({suspensionReason}, isOwn = true) => suspensionReason && el('div', {class: 'panel news warn'},
+	el('p', {}, el('strong', {}, `${isOwn ? 'Your' : 'The owner’s'} account is suspended.`), ' Its keys and tokens work again when a publisher resumes it.'), el('p', {class: 'lines reason'}, suspensionReason))
