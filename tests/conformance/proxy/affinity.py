@@ -120,6 +120,23 @@ def a_rules_sessions_outlast_other_rules_and_further_operations(world, _):
     return gateway
 
 
+@pytest.mark.story
+def a_routes_sessions_outlast_an_inserted_route(world, _):
+    with running(Backend(), Backend()) as (first, second):
+        def api(*routes):
+            return COOKIE | {"backends": [{"url": url(first.port)}], "routes": [
+                {"path": path, "open": True, "backends": [{"url": url(first.port), "weight": weight}, {"url": url(second.port)}]}
+                for path, weight in routes]}
+        pod = Pod(world, DOCUMENT, {"version": 9, "api": api(("/chat/*", 1))}, GATEWAY_WORKERS="1")
+        gateway, browsers = pod.gateway.start(), [Browser() for _ in range(4)]
+        chosen = visit(browsers, gateway, "/a/chat/x")
+        assert len(set(chosen)) == 2
+        pod.edit(api=api(("/chat/files/*", 99), ("/chat/*", 99)))
+        visit(browsers, gateway, "/a/chat/files/x")
+        assert visit(browsers, gateway, "/a/chat/x") == chosen
+    return gateway
+
+
 @pytest.mark.story(variants=[("{name}, with a cookie", {"cookie": "route"}), ("{name}, with a header", {"header": "X-Tenant"})])
 def a_retried_status_moves_no_session(world, _, affinity):
     with running(Backend(), Backend()) as backends:
