@@ -15,10 +15,11 @@ enum {
 			  METHOD_OPTIONS,
 };
 
-/* Returns the path as a prefix, without the patterns with which other gateways end one. */
+/* Returns the path as a prefix, without the patterns with which other gateways write one. */
 static const char *prefix_suggest(struct arena *a, const char *path)
 {
-	size_t n = strcspn(path, "*(?#");
+	path += strspn(path, "~^");
+	size_t n = strcspn(path, "*(?#$");
 
 	while (n > 0 && strchr("/.{", path[n - 1]))
 		n--;

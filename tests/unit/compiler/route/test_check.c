@@ -90,6 +90,8 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: '/api*'}", "write a path such as /api/*" },
 		{ "{path: '/v1/(.*)'}", "write a path such as /v1/*" },
 		{ "{path: '/v1/{**rest}'}", "write a path such as /v1/*" },
+		{ "{path: '~/api/.*'}", "write a path such as /api/*" },
+		{ "{path: '^/api/.*$'}", "write a path such as /api/*" },
 		{ "{path: 'v1/*'}", "write a path such as /v1/*" },
 		{ "{path: '/users/:id/*'}", "write {name} for one segment" },
 		{ "{methods: [GET]}", "spec.routes[0].path: expected a path" },
