@@ -285,7 +285,9 @@ const char *route_refusal_remedy(const struct route *route, const struct target 
 	if (t->has_encoded_semicolon && !route->api->allows_encoded_semicolons)
 		return "it has %3B, which needs the API's setting encodedSemicolons";
 	if (memchr(t->sent.at, ';', t->sent.n))
-		return "it has a semicolon, which needs %3B and the API's setting encodedSemicolons";
+		return route->api->allows_encoded_semicolons
+			       ? "it has a semicolon, which must be sent as %3B"
+			       : "it has a semicolon, which needs %3B and the API's setting encodedSemicolons";
 	return NULL;
 }
 
