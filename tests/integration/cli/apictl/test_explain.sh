@@ -254,6 +254,10 @@ END
 	k patch api pay -n audit --type=merge -p 'spec: {retries: 1, retryOn: [503], circuitBreaker: {seconds: 5},
   operations: [{match: GET /status, backends: [{url: "http://other"}]}]}'
 	says 'circuitBreaker seconds: 5; sourceRanges deny: 10.2.0.0/16; retries 1; retryOn 503; backend http://other/status' cell /status traffic
+	k patch api pay -n audit --type=merge -p 'spec: {operations: [{match: GET /status, headers: {response: {set: {A: b}}}, compression: true,
+  preserveHost: true, rewriteCookiePaths: true, retryOn: [502], forwardToken: false, responseCache: {maxSeconds: 5}}]}'
+	says 'headers response.set.A: b; compression true; preserveHost true; rewriteCookiePaths true; retries 1; retryOn 502; forwardToken false; responseCache maxSeconds: 5' \
+		cell /status traffic
 	k patch api pay -n audit --type=merge -p 'spec: {rollbackTo: abc}'
 	fails "$apictl" rollback pay -n audit --end --timeout=1 # no operator runs here
 	k get api pay -n audit -o json | jq -e '.spec | has("rollbackTo") | not'
