@@ -18,6 +18,10 @@
 #define EXTENSION_MULTI_SEGMENT "x-apim-multi-segment" /* of a parameter */
 #define EXTENSION_JSON_TYPES "x-apim-json-types"
 
+enum {
+	RULES_MAX = 256, /* in spec.operations */
+};
+
 struct model_mcp;
 struct model_operation;
 struct operation_bodies;

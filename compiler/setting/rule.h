@@ -13,10 +13,6 @@
 #define RULE_TAG_PREFIX "tag:"
 #define RULE_MATCH_FORMS "an operationId, \"GET /path\", \"/prefix/*\", \"tag:NAME\" or \"*\""
 
-enum {
-	RULES_MAX = 256,
-};
-
 /* Normalizes a route, so "GET /items/{id}/" becomes "GET /items/{}". Returns NULL if the text is
  * not a method and a path. */
 char *rule_route_shape(struct arena *a, const char *text);

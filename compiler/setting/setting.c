@@ -10,7 +10,6 @@
 
 #include "compiler/levels.h"
 #include "compiler/setting/merge.h"
-#include "compiler/setting/rule.h"
 #include "compiler/setting/value.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
