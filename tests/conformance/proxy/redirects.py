@@ -1,10 +1,12 @@
 """A redirect in `respond` carries the call's parameters and query, and never leaves the host that its author wrote."""
 import random
+import subprocess
 import urllib.parse
 
 import pytest
 
 from support.calls import OPEN, bearer, call, head_of
+from support.compiled import document
 from support.scripted import PROTOCOLS
 from support.traffic import serve
 
@@ -65,3 +67,15 @@ def a_redirect_of_a_route_gets_the_rest_of_the_path(world, _):
         response = call(gateway, "/a" + path, method="POST")
         assert (response.status, response.headers["Location"]) == (301, expected), path
     return gateway
+
+
+@pytest.mark.story
+def braces_that_are_sent_as_written_get_a_warning(world, _):
+    folder = world.folder / "braces"
+    folder.mkdir()
+    for location, warning in {"/new/{id}?x={}": "", "/new/{name}": "/old/{id} has no such parameter", "/new/{*}": "/old/{id} has no such parameter",
+                              "https://{id}.test/": "a caller must not choose the host"}.items():
+        respond = {"status": 308, "headers": {"Location": location}}
+        (folder / "a.yaml").write_text(document("A", "/a", OPEN + f"paths: {{'/old/{{id}}': {{get: {{x-apim-respond: {respond}}}}}}}", "http://b"))
+        done = subprocess.run([world.build / "bin/toolkit", "check", "--strict", folder / "a.yaml"], capture_output=True, text=True, check=False)
+        assert (done.returncode, warning in done.stderr) == (1 if warning else 0, True), done.stderr

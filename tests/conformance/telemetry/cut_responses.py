@@ -9,7 +9,7 @@ from support.calls import OPEN
 from support.compiled import compile_documents, document
 from support.scripted import EVENTS, PROTOCOLS, ScriptedBackend, calling, script
 from support.streams import StreamBackend, open_all
-from support.world import running, wait
+from support.world import is_listening, running, wait
 
 EVENT = "data: {}\n\n"
 PATHS = "paths: {/**: {post: {}}, /stalled: {post: {x-apim-timeout-seconds: 3}}}"
@@ -63,4 +63,17 @@ def every_call_that_a_stopping_gateway_ends_is_logged_as_such(world, _, stop_sig
     assert sorted((line["path"], line["status"], line.get("reason")) for line in gateway.log()) == [
         ("/a/upload", 503, before), *[("/a/waiting", 503, before)] * 2, *[("/held/x", 503, before)] * 2,
         ("/s/stream", 101, during), ("/s/stream", 200, during), ("/s/stream", 503, during)]
+    return gateway
+
+
+@pytest.mark.story(variants=PROTOCOLS)
+def a_caller_who_leaves_a_draining_gateway_is_logged_as_having_left(world, _, protocol):
+    with running(backend := ScriptedBackend()):
+        contract = compile_documents(world, {"a.yaml": document("A", "/a", OPEN + PATHS, backend.url)})
+        gateway = world.gateway(contract, GATEWAY_DRAIN_SECONDS="3600", GATEWAY_WORKERS="1").start()
+        with calling(gateway, protocol, "/a/left", script(status=None, end="stalled")):
+            wait("the call at the backend", lambda: backend.paths)
+            gateway.process.send_signal(signal.SIGQUIT)
+            wait("the end of listening", lambda: not is_listening(gateway.https))
+        assert [(line["status"], line.get("reason")) for line in gateway.logged("/a/left")] == [(499, None)]
     return gateway
