@@ -294,11 +294,8 @@ bool toolkit_uses_default(
 	const struct toolkit_scan *scan, const struct toolkit_security *securities, size_t n);
 
 /* Reports as well what a compilation would refuse whatever objects there are. An API with an image
- * of its own is not compiled, and needs the names only. */
-void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret);
-
-/* The same for in->documents. Unless in->scripts is NULL, they are all scripts of the API. */
+ * of its own is not compiled, and needs the names only. Unless in->scripts is NULL, they are all
+ * scripts of the API. */
 void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
@@ -318,8 +315,5 @@ struct contract *toolkit_compile(struct arena *a, const struct toolkit_inputs *i
 
 /* As it is written: canonical JSON. */
 char *toolkit_contract_text(struct arena *a, const struct contract *c);
-
-/* What --expect compares and the input hash contains: lower-case hex SHA-256 of that text. */
-char *toolkit_contract_sha256(struct arena *a, const struct contract *c);
 
 #endif

@@ -89,6 +89,7 @@ $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 $(foreach s,$(FUZZ_SOURCES),$(eval $(BUILD)/$(basename $(notdir $s)): $(call obj,$s)))
 $(FUZZERS:%=$(BUILD)/fuzz_%): $(service_obj) $B/libcore.a $B/libgateway.a
 	$(Q)$(LINK_TEST) -fsanitize=fuzzer $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+$(BUILD)/fuzz_cr: $B/obj/tests/support/plan_json.o
 
 # Those who compare with somebody else's opinion. libjansson has functions of the same names as lib/json.
 $(BUILD)/fuzz_signature: LDLIBS += -lcjose -ljansson -Wl,--exclude-libs,ALL

@@ -31,7 +31,6 @@
 #include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -511,12 +510,4 @@ char *toolkit_contract_text(struct arena *a, const struct contract *c)
 	AUTO(arena_auto) struct arena *tmp = arena_new(); /* the tree is ten times the text */
 
 	return arena_dup(a, json_canonical(tmp, contract_json(tmp, c)));
-}
-
-char *toolkit_contract_sha256(struct arena *a, const struct contract *c)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *text = toolkit_contract_text(tmp, c);
-
-	return sha256_hex(a, text, strlen(text));
 }

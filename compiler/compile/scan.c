@@ -239,13 +239,6 @@ void toolkit_check_inputs(
 		head_check_guards(m);
 }
 
-void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret)
-{
-	toolkit_check_inputs(
-		a, &(struct toolkit_inputs){ .documents = documents, .n_documents = n }, ret);
-}
-
 static void url_variables_add(struct arena *a, const struct model_endpoint *e, struct vec *to)
 {
 	for (size_t i = 0; e && e->contract.name && i < e->targets.n; i++) {

@@ -37,7 +37,6 @@ struct tally {
 	struct line *slots[SLOTS]; /* by hash; the next free one when it is taken */
 	struct vec parts;	   /* struct part * */
 	size_t n_lines;
-	uint64_t requests;
 	uint64_t lost;
 	int64_t since_ms; /* 0: nothing happened yet */
 };
@@ -71,11 +70,6 @@ void tally_clear(struct tally *t)
 size_t tally_lines(const struct tally *t)
 {
 	return t->n_lines;
-}
-
-uint64_t tally_requests(const struct tally *t)
-{
-	return t->requests;
 }
 
 uint64_t tally_lost(const struct tally *t)
@@ -212,7 +206,6 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 		return;
 	}
 	note_begin(t, now_ms);
-	t->requests++;
 	l->count++;
 	l->ms += u->ms;
 	l->backend_ms += u->backend_ms;

@@ -33,7 +33,6 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms);
 void tally_lose(struct tally *t, struct span member, uint64_t requests, int64_t now_ms);
 
 size_t tally_lines(const struct tally *t);
-uint64_t tally_requests(const struct tally *t);
 uint64_t tally_lost(const struct tally *t);
 
 /* Part of a tally. */

@@ -48,14 +48,6 @@ const struct finding *findings_fatal(const struct findings *f)
 	return NULL;
 }
 
-bool findings_have(const struct findings *f, enum finding_kind kind)
-{
-	vec_foreach (const struct finding *, x, &f->all)
-		if (x->kind == kind)
-			return true;
-	return false;
-}
-
 static bool any_fatal(const struct finding *x, enum finding_kind unused)
 {
 	(void)unused;

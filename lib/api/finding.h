@@ -54,8 +54,6 @@ bool finding_is_fatal(enum finding_kind kind);
 /* The first that refuses the object; NULL: it is acceptable. */
 const struct finding *findings_fatal(const struct findings *f);
 
-bool findings_have(const struct findings *f, enum finding_kind kind);
-
 /* "path: message; path: message", of one kind or, with fatal, of all kinds that refuse. Cut at
  * about a kilobyte, saying how many are missing. Empty if there is none. */
 char *findings_text(const struct findings *f, enum finding_kind kind);

@@ -13,7 +13,6 @@ enum {
 	MAX_CONNECTIONS = 16,
 	MAX_IN_FLIGHT = 32,
 	FIBER_CONNECTIONS = 4,
-	MAX_PING = 64 * 1024,
 };
 
 struct kube *kube_new(const struct kube_options *options, struct err *err)
@@ -82,22 +81,6 @@ void kube_listen(struct kube *k, int fd)
 {
 	k->listen = fd;
 	wire_listen(k->calls, fd);
-}
-
-/* 403 is an answer, too: the server knows us and works. */
-bool kube_ping(struct kube *k, struct err *err)
-{
-	struct call c = { .verb = VERB_PING,
-		.request = { .method = "GET",
-			.path = "/readyz",
-			.accept = "*/*",
-			.max_response = MAX_PING } };
-	bool ok;
-
-	calls_run(k, &c, 1);
-	ok = c.status == 403 || call_ok(&c, err);
-	calls_free(&c, 1);
-	return ok || err_wrap(err, "ping");
 }
 
 static void add_request(void *arg, const char *verb, int code, uint64_t n)

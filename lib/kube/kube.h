@@ -63,9 +63,6 @@ void kube_turn(struct kube *k, int timeout_ms);
  * fd is readable. -1: nothing else. */
 void kube_listen(struct kube *k, int fd);
 
-/* GET /readyz-style probe of the connection: any authenticated answer is success. */
-bool kube_ping(struct kube *k, struct err *err) MUST_CHECK;
-
 /* ---- watches ----
  *
  * A set of watches driven by one loop. Each watch lists (paged), then streams from the list's

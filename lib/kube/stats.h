@@ -11,7 +11,6 @@ enum verb {
 	VERB_APPLY,
 	VERB_CREATE,
 	VERB_DELETE,
-	VERB_PING,
 	VERB_COUNT,
 };
 

@@ -2,7 +2,7 @@
  *
  * Order of execution: apply → delete → publish → status → Kubernetes events → requeue or ack. It
  * stops at the first failure; redelivery repeats the whole, which is safe because every step is
- * idempotent. plan_json prints a plan as canonical text: golden files and dry runs.
+ * idempotent.
  */
 #ifndef LIB_PLAN_PLAN_H
 #define LIB_PLAN_PLAN_H
@@ -181,8 +181,5 @@ bool plan_has_status(const struct plan *p);
  * fields, dependencies, children. */
 struct json *plan_status_json(
 	const struct plan *p, const struct json *dependencies, const struct json *children);
-
-/* Canonical text of the whole plan, for golden files and dry runs. */
-char *plan_json(struct arena *a, const struct plan *p);
 
 #endif

@@ -3,7 +3,6 @@
 #define PORTAL_TOKEN_LIFETIME_H
 
 enum {
-	ACCESS_LIFE_S = 3600,
 	/* This must be shorter than the time for which a retired signing key is still published, or
 	 * valid tokens could no longer be verified. */
 	ACCESS_MAX_LIFE_S = 30 * 24 * 3600,

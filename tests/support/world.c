@@ -11,6 +11,7 @@
 #include "lib/plan/plan.h"
 #include "lib/yaml/yaml.h"
 #include "tests/support/gateway/gateway.h"
+#include "tests/support/plan_json.h"
 #include "tests/support/store.h"
 
 enum {

@@ -7,6 +7,7 @@
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/support/toolkit.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);
 

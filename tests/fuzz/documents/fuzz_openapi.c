@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "tests/support/toolkit.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);
 

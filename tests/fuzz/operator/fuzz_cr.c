@@ -13,6 +13,7 @@
 #include "lib/plan/world.h"
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/security.h"
+#include "tests/support/plan_json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);
 

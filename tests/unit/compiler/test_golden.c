@@ -15,6 +15,7 @@
 #include "lib/json/json.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/golden.h"
+#include "tests/support/toolkit.h"
 #include "tests/support/unit.h"
 
 static void read_inputs(struct arena *a, const char *folder, struct toolkit_inputs *in)

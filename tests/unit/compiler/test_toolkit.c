@@ -5,6 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "tests/support/gateway/gateway.h"
+#include "tests/support/toolkit.h"
 #include "tests/support/unit.h"
 
 #define HEAD "openapi: 3.0.0\ninfo: {title: T, version: '1'}\nx-wso2-basePath: /t\n"

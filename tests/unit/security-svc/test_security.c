@@ -9,6 +9,7 @@
 #include "security-svc/observe.h"
 #include "security-svc/security.h"
 #include "tests/support/gateway/gateway.h"
+#include "tests/support/plan_json.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

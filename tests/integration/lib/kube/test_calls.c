@@ -8,6 +8,7 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 #include "tests/support/kube.h"
+#include "tests/support/ping.h"
 
 static struct json *config_map(struct arena *a, const char *name, const char *value)
 {

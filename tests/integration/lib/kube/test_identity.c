@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "tests/support/kube.h"
+#include "tests/support/ping.h"
 
 static char *write_file(struct arena *a, const char *name, const char *text)
 {

@@ -12,6 +12,7 @@
 #include "lib/kube/kube.h"
 #include "lib/kube/watch.h"
 #include "tests/support/patience.h"
+#include "tests/support/ping.h"
 #include "tests/support/unit.h"
 
 enum {

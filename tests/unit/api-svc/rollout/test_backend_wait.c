@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "tests/support/plan_json.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

@@ -52,6 +52,16 @@ static struct vec told(size_t max_bytes)
 	return events;
 }
 
+static uint64_t reported_requests(void)
+{
+	const struct vec events = told(MAX_BYTES);
+	uint64_t sum = 0;
+
+	vec_foreach (const struct tally_event *, e, &events)
+		sum += e->requests;
+	return sum;
+}
+
 static const struct json *data_of(const struct vec *events, size_t i)
 {
 	const struct tally_event *e = events->at[i];
@@ -74,7 +84,7 @@ static void requests_of_a_kind_are_one_line(void **state UNUSED)
 	call("list", "other", 200, 1);
 	call("get", "app", 200, 1);
 	assert_int_equal(tally_lines(t), 4);
-	assert_int_equal(tally_requests(t), 5);
+	assert_int_equal(reported_requests(), 5);
 	events = told(MAX_BYTES);
 	assert_int_equal(events.n, 1);
 	data = data_of(&events, 0);
@@ -106,7 +116,7 @@ static void nothing_is_told_when_nothing_happened(void **state UNUSED)
 	call("list", "app", 200, 1);
 	tally_clear(t);
 	assert_int_equal(told(MAX_BYTES).n, 0);
-	assert_int_equal(tally_requests(t), 0);
+	assert_int_equal(reported_requests(), 0);
 }
 
 static void what_needs_more_lines_than_there_are_is_counted_as_lost(void **state UNUSED)
@@ -119,7 +129,7 @@ static void what_needs_more_lines_than_there_are_is_counted_as_lost(void **state
 	call("list0", "app", 200, 1);
 	assert_int_equal(tally_lines(t), TALLY_MAX_LINES);
 	assert_int_equal(tally_lost(t), 7);
-	assert_int_equal(tally_requests(t), TALLY_MAX_LINES + 1);
+	assert_int_equal(reported_requests(), TALLY_MAX_LINES + 1);
 	events = told(MAX_BYTES);
 	assert_true(events.n > 1);
 	for (size_t i = 0; i < events.n; i++) {
@@ -144,7 +154,7 @@ static void many_clients_leave_room_for_the_portals_callers(void **state UNUSED)
 		call("list", arena_printf(a, "client%d", i), 200, 1);
 	tally_add(t, &(struct usage){ .application = span("app"), .key_id = span("key") }, NOON_MS);
 	assert_int_equal(tally_lines(t), TALLY_MAX_NAMED_LINES + 2);
-	assert_int_equal(tally_requests(t), 2 * TALLY_MAX_LINES + 1);
+	assert_int_equal(reported_requests(), 2 * TALLY_MAX_LINES + 1);
 	assert_int_equal(tally_lost(t), 0);
 }
 

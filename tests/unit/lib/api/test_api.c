@@ -4,6 +4,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/support/findings.h"
 #include "tests/support/unit.h"
 
 struct fixture {

@@ -3,6 +3,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/support/findings.h"
 #include "tests/support/unit.h"
 
 struct fixture {

@@ -8,6 +8,7 @@
 #include "lib/kube/client.h"
 #include "lib/kube/kube.h"
 #include "tests/support/http.h"
+#include "tests/support/ping.h"
 #include "tests/support/unit.h"
 
 struct fixture {

@@ -4,6 +4,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "tests/support/plan_json.h"
 #include "tests/support/unit.h"
 
 static struct plan *a_plan(struct arena *a)
