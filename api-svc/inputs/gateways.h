@@ -1,7 +1,7 @@
 /* Finds the gateways that have an API, and reads what SharedGateways report about themselves.
  *
  * A SharedGateway's status changes with every member's edit, so members do not depend on it. They
- * depend on its "state", a small Secret that seldom changes (ADR 156). */
+ * depend on its "state", a small Secret that seldom changes (ADR 152). */
 #ifndef API_SVC_INPUTS_GATEWAYS_H
 #define API_SVC_INPUTS_GATEWAYS_H
 

@@ -1,4 +1,4 @@
-/* The record of the SharedGateways that an API has joined (ADR 178).
+/* The record of the SharedGateways that an API has joined (ADR 152).
  *
  * An "offer" is the Secret in which a member passes its revisions to a SharedGateway. The API
  * writes an offer, and the gateway reads it, only after the record lists that gateway. Any other

@@ -1,4 +1,4 @@
-/* Moves an API between its own pods and SharedGateways (ADR 157).
+/* Moves an API between its own pods and SharedGateways (ADR 152).
  *
  * The API's Service selects the former gateway until the wanted one serves the API. The former
  * gateway is removed after its clients have had time to leave. */

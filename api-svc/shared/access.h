@@ -1,4 +1,4 @@
-/* Packs the members' deny lists and credentials (ADR 179). An edit that does not fit is packed
+/* Packs the members' deny lists and credentials (ADR 152). An edit that does not fit is packed
  * without its additions. If even that does not fit, the Security is left out, and the pods refuse
  * all its callers. */
 #ifndef API_SVC_SHARED_ACCESS_H

@@ -1,4 +1,4 @@
-/* Packs the members' blocked documents, which a pod refuses until it has a live list (ADR 162). */
+/* Packs the members' blocked documents, which a pod refuses until it has a live list (ADR 161). */
 #ifndef API_SVC_SHARED_BLOCKS_H
 #define API_SVC_SHARED_BLOCKS_H
 

@@ -1,5 +1,5 @@
 /* Finds the Securities of a SharedGateway's members. The gateway reads each Security once, and not
- * each member's copy of it (ADR 179). */
+ * each member's copy of it (ADR 152). */
 #ifndef API_SVC_SHARED_USED_SECURITIES_H
 #define API_SVC_SHARED_USED_SECURITIES_H
 

@@ -1,4 +1,4 @@
-/* The containers and volumes of a build's pod (ADR 96).
+/* The containers and volumes of a build's pod (ADR 132).
  *
  * If the Job has a recipe (the base images and labels, as data), the pod has two containers.
  * "compile" bundles the documents under /usr/wso2 into one file in /out. The second container,

@@ -57,7 +57,7 @@ struct job {
 	const char *service_account;
 	const struct conf_pod *pod;
 	const struct build_recipe *recipe; /* NULL: Kaniko builds the whole Dockerfile */
-	bool rootless;			   /* builder append (ADR 96); needs a recipe */
+	bool rootless;			   /* builder append (ADR 132); needs a recipe */
 	bool is_side_by_side; /* both stages start together, and the second waits at a pipe */
 	bool cluster_user_ids;
 };

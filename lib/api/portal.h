@@ -31,7 +31,7 @@ char *portal_status_name(struct arena *a, const char *ns, const char *api);
 #define PORTAL_HAS_BLOCKS "hasBlocks"
 
 /* This entry of that ConfigMap has the live list's lines for the API's blocked documents. Pods get
- * it as a file among their credentials, and use it until they have a list (ADR 162). */
+ * it as a file among their credentials, and use it until they have a list (ADR 161). */
 #define PORTAL_BLOCKS_FILE "blocked-documents"
 
 /* This member of an API's status.portal is true if all its pods can enforce such a block. */

@@ -2,7 +2,7 @@
  * refreshed. Such a record is called a mark, and is an id with a value and an expiry time.
  *
  * Each application and each user has its own ConfigMap of marks, so they share neither room nor
- * conflicts (ADR 158). Marks are written in the request's transaction, so a handler that used stale
+ * conflicts (ADR 161). Marks are written in the request's transaction, so a handler that used stale
  * marks runs again. Each write drops the expired marks.
  *
  * Earlier releases stored all marks in MARKS_CONFIG_MAP. These shared marks still apply, but none

@@ -1,4 +1,4 @@
-/* The subscriptions and documents that an API key covers (ADR 192).
+/* The subscriptions and documents that an API key covers (ADR 161).
  *
  * A key's text names its documents, and cannot change. When a key is spared at the end of a
  * subscription, a "former item" replaces that subscription's id in long_key.subscriptions:

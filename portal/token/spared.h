@@ -1,5 +1,5 @@
 /* Decides which API keys outlast a subscription that their owner ends, and revokes them later if
- * the live list can no longer refuse them at that document (ADR 192). */
+ * the live list can no longer refuse them at that document (ADR 161). */
 #ifndef PORTAL_TOKEN_SPARED_H
 #define PORTAL_TOKEN_SPARED_H
 

@@ -57,7 +57,7 @@ struct limit {
 	int64_t unit_s;
 	int64_t units;
 	bool over_quota;  /* counted, never refused */
-	bool counts_cost; /* `bytes` is a cost, here and in the counters (ADR 184) */
+	bool counts_cost; /* `bytes` is a cost, here and in the counters (ADR 183) */
 
 	const char *header;	  /* in lower case; NULL: no condition */
 	const char *header_value; /* NULL: any */

@@ -1,4 +1,4 @@
-/* Decides whether a pod is ready before it has the portal's live list (ADR 162).
+/* Decides whether a pod is ready before it has the portal's live list (ADR 161).
  *
  * Without a list, the portal's tokens and API keys get 503. A pod that accepts them is unready
  * - for its first seconds;

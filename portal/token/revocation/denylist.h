@@ -1,4 +1,4 @@
-/* The revoked tokens and API keys of each application (ADR 158). A revocation never needs room,
+/* The revoked tokens and API keys of each application (ADR 161). A revocation never needs room,
  * and affects no other client. family.h describes the ids.
  *
  * The functions return false or NULL if the handler must return (see txn.h).

@@ -2,7 +2,7 @@
  * of them every two seconds.
  *
  * A list is never cut off. If it does not fit, it is replaced by one that blocks every API. To keep
- * that from happening, the portal refuses new things first (ADR 159).
+ * that from happening, the portal refuses new things first (ADR 161).
  */
 #ifndef PORTAL_TOKEN_REVOCATION_LIVE_H
 #define PORTAL_TOKEN_REVOCATION_LIVE_H
