@@ -36,6 +36,7 @@
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
 #   socket-io  the server and client of Socket.IO, and a Node.js that can be copied into an image: from npm and conda-forge
+#   web-app   Vite, Vue, lodash, Express and ws, for the application of tests/e2e/gateway/shop: from npm
 #   prometheus  from conda-forge, because Debian's cannot discover pods
 #   promtool  tests alert rules: from Debian's package, unpacked so that no service starts
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
@@ -118,6 +119,7 @@ PROMETHEUS=prometheus-2.34.0-ha8f183a_0
 PROMETHEUS_SHA256=8fa3d0b91d722c2e98ce9f74f497f9e5a7134f60cd9454766a84bd887b948954
 STREAMS=(grpcio==1.86.1 websockets==17.4)
 SOCKET_IO=(socket.io@4.8.4 socket.io-client@4.8.4)
+WEB_APP=(vite@5.4.21 vue@3.5.49 vue-router@4.6.5 lodash-es@4.18.1 express@5.3.0 ws@8.23.4)
 GATEWAY_API=sigs.k8s.io/gateway-api@v1.5.1
 GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
 
@@ -252,6 +254,7 @@ install_socket-io() { # FOLDER
 	install_with_micromamba "$1/node" "$MCP_NODEJS"
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"
 }
+install_web-app() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${WEB_APP[@]}"; }
 install_applications() { # FOLDER
 	install_from_pypi "$1" --no-compile "$PREFECT"
 	install_from_conda "$1" "$GITEA" "$GITEA_SHA256"
@@ -352,6 +355,7 @@ for name in "${names[@]}"; do
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
 	socket-io) key=$(key_of "$MCP_NODEJS" "${SOCKET_IO[@]}") ;;
+	web-app) key=$(key_of "${WEB_APP[@]}") ;;
 	prometheus) key=$(key_of "$PROMETHEUS_SHA256") ;;
 	promtool) key=$(key_of "$(cat /etc/debian_version)") ;;
 	cosign) key=$(key_of "$COSIGN_SHA256") ;;
