@@ -26,7 +26,7 @@ async function readAccess(api, id) {
 	return {application, subscription, report, row, quotaRow: row === null && days > DAYS ? rowOf(await read(days)) : row}
 }
 
-// {view(operation), refresh(), subscription(), keyButton(kind)}. All views share one card, so that it is loaded only once.
+// {view(operation), refresh(), subscription(), keyButton(kind)}. keyButton is asynchronous. All views share one card, so that it is loaded only once.
 export function accessCard(context) {
 	const {api, credentials} = context
 	const key = el('div', {})
@@ -36,7 +36,6 @@ export function accessCard(context) {
 	let access = {} // its rows are null without calls, and undefined if the usage is not known
 	let timer
 	let operation
-	let panel
 
 	function showUsage() {
 		const {application, subscription, report, row, quotaRow} = access
@@ -65,12 +64,12 @@ export function accessCard(context) {
 	const subscription = async () => credentials.application && (await readSubscription(api, credentials.application.id)).subscription
 
 	credentials.addEventListener('change', load)
-	keyPanel(context, () => operation).catch(error => ({view: error.message})).then(result => {
-		panel = result
+	const loading = keyPanel(context, () => operation).catch(error => ({view: error.message}))
+	loading.then(panel => {
 		show(key, panel?.view)
 		card.hidden = !panel
 	})
-	return {refresh, subscription, keyButton: kind => panel?.keyButton?.(kind), view: shown => {
+	return {refresh, subscription, keyButton: async kind => (await loading)?.keyButton?.(kind), view: shown => {
 		operation = shown
 		showUsage()
 		return card

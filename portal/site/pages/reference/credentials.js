@@ -63,9 +63,10 @@ function secretInput({credentials, access}, enforced, kind) {
 	const noun = kind === 'token' ? 'access token' : 'API key'
 	function view() {
 		input.placeholder = canIssue() ? `A short-lived ${noun} of ${credentials.application.name}` : `Paste an ${noun}`
-		const offer = !canIssue() && isFromPortal(enforced, kind) && access.keyButton(kind)
-		return [el('label', {}, el('span', {}, KIND_NAMES[kind], ' ', canIssue() && el('span', {class: 'soft'}, 'automatic, unless you paste your own')), input),
-			offer && el('div', {class: 'heading'}, soft(kind === 'token' ? 'With a client secret, the page gets tokens for you.' : 'With a key, the page fills this in for you.'), offer)]
+		const offer = el('div', {class: 'heading'})
+		const reason = soft(kind === 'token' ? 'With a client secret, the page gets tokens for you.' : 'With a key, the page fills this in for you.')
+		if (!canIssue() && isFromPortal(enforced, kind)) access.keyButton(kind).then(button => show(offer, button && [reason, button]))
+		return [el('label', {}, el('span', {}, KIND_NAMES[kind], ' ', canIssue() && el('span', {class: 'soft'}, 'automatic, unless you paste your own')), input), offer]
 	}
 	async function read() {
 		if (input.value.trim()) return input.value.trim()
