@@ -19,6 +19,16 @@ void verdict_set_forward(struct arena *a, const struct contract *c, const struct
 	v->is_base_path = route->is_base_path;
 }
 
+/* Joins two parts of a target. printf would add a twentieth to the instructions of a call. */
+static struct span target_join(struct arena *a, const char *path, struct span rest)
+{
+	const size_t n = strlen(path);
+	char *target = arena_alloc(a, n + rest.n + 1);
+
+	memcpy(mempcpy(target, path, n), rest.at, rest.n);
+	return (struct span){ target, n + rest.n };
+}
+
 struct span verdict_backend_target(
 	struct arena *a, const struct verdict *v, const struct contract_target *t)
 {
@@ -30,13 +40,12 @@ struct span verdict_backend_target(
 		const bool needs_slash =
 			span_before(rest, '?').n == 0 && (!*t->path || str_ends(t->url, "/"));
 
-		return span_of(arena_printf(
-			a, "%s%s%.*s", t->path, needs_slash ? "/" : "", (int)rest.n, rest.at));
+		return target_join(a, t->path, needs_slash ? target_join(a, "/", rest) : rest);
 	}
 	if (!*t->path)
 		return v->forward;
 	/* A request for the bare base path is forwarded as "/". Drop that slash, unless the
 	 * backend's URL ends with one. */
 	rest = span_from(v->forward, v->is_base_path && !str_ends(t->url, "/"));
-	return span_of(arena_printf(a, "%s%.*s", t->path, (int)rest.n, rest.at));
+	return target_join(a, t->path, rest);
 }
