@@ -20,10 +20,10 @@ INFO = {"openapi": "3.0.3", "info": {"title": "bench", "version": "v1"}, "x-wso2
 Api = tuple[dict[str, Any], dict[str, Any]]  # a document, and the fields of the API
 
 
-def routes(count: int) -> Api:
+def routes(count: int, **settings: str) -> Api:
     """Returns an API without a document, whose last route takes the requests."""
     paths = [*(f"/service-{i}/*" for i in range(1, count)), "/shop/*"]
-    return INFO | {"x-apim-stub": True, "paths": {}}, {"routes": [{"path": path, "open": True} for path in paths]}
+    return INFO | {"x-apim-stub": True, "paths": {}}, {"routes": [{"path": path, "open": True, **settings} for path in paths]}
 
 
 def wildcard() -> Api:
@@ -70,6 +70,7 @@ def main() -> None:
     options = parser.parse_args()
     rows = {"an open route": (options.build, routes(1)),
             f"the last of {MAX_ROUTES} open routes": (options.build, routes(MAX_ROUTES)),
+            "an open route that replaces its prefix": (options.build, routes(1, backendPath="/v1/*")),
             "an open wildcard of a document": (options.build, wildcard())}
     if options.old:
         rows["that wildcard in the earlier version"] = (options.old, wildcard())
