@@ -6,6 +6,7 @@
 #include "compiler/setting/backends.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/validation.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
@@ -192,12 +193,7 @@ const char *obstacle_of_tool(const struct rule_use *use)
 
 const char *obstacle_of_validation(const struct rule_use *use)
 {
-	bool asks_for_checks = false;
-
-	json_foreach (mode, use->value)
-		asks_for_checks |=
-			!str_eq(json_str(mode), "none") && !str_eq(json_str(mode), "allow");
-	if (!use->op->route || !asks_for_checks)
+	if (!use->op->route || !validation_asks_for_checks(use->value))
 		return NULL;
 	return operation_text(use,
 		"has no schemas; describe its operations in a document, or remove the setting");

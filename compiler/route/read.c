@@ -26,6 +26,18 @@ static const char *prefix_suggest(struct arena *a, const char *path)
 	return arena_printf(a, "%s%.*s/*", n > 0 && *path != '/' ? "/" : "", (int)n, path);
 }
 
+/* Returns whether the path has another gateway's way to write a parameter or the rest of a path.
+ * Such a route would match too little, and leave the intended calls to a wider one. */
+static bool path_has_foreign_syntax(const char *path)
+{
+	static const char *const marks[] = { "/:", "+}", "{everything}", "{catchall}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
+		if (strcasestr(path, marks[i]))
+			return true;
+	return false;
+}
+
 static bool path_read(struct reader *r, struct place p, struct model_route *route)
 {
 	const char *text = json_str(p.at);
@@ -40,8 +52,7 @@ static bool path_read(struct reader *r, struct place p, struct model_route *rout
 			"is \"%.200s\": %s; write a path such as %.200s", text, err.msg,
 			strstr(text, "//") || strpbrk(text, "%;\\") ? "/api/*"
 								    : prefix_suggest(r->a, text));
-	/* These would match literally, and so leave the intended calls to a wider route. */
-	if (strstr(text, "/:") || strstr(text, "+}"))
+	if (path_has_foreign_syntax(text))
 		return reader_refuse(r, "InvalidRoute", p,
 			"is \"%.200s\"; write {name} for one segment, and a final /* for the rest of the path",
 			text);

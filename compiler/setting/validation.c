@@ -36,6 +36,24 @@ static void read_only_mode_read(const struct setting *f, struct place p, enum re
 		stage_need_raise(&f->m->need, 5, place_settle(f->r, p).path);
 }
 
+bool validation_asks_for_checks(const struct json *value)
+{
+	json_foreach (mode, value)
+		if (!str_eq(json_str(mode), "none") && !str_eq(json_str(mode), "allow"))
+			return true;
+	return false;
+}
+
+/* Warns if the API itself asks for checks. A policy's value concerns other APIs, too. */
+static void only_routes_warn(const struct setting *f)
+{
+	const struct place own = place_get(f->r, f->m->fields, "validation");
+
+	if (validation_asks_for_checks(own.at))
+		reader_warn(f->r, "NotSupported", own,
+			"has no effect, because routes have no schemas; describe the operations in a document, or remove the setting");
+}
+
 void validation_read(const struct setting *f)
 {
 	static const char *const known[] = { "requests", "responses", "readOnly" };
@@ -49,6 +67,8 @@ void validation_read(const struct setting *f)
 	level_read(f, place_get(f->r, f->p, "requests"), &to->requests);
 	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
 	read_only_mode_read(f, place_get(f->r, f->p, "readOnly"), &to->read_only);
+	if (!f->op && f->m->is_stub)
+		only_routes_warn(f);
 	/* Validation settings on an operation need stageVersion 3 or later. */
 	if (f->op)
 		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);

@@ -12,4 +12,7 @@ void validation_check_json_types(const struct setting *f);
  * about readOnly. */
 const struct json *validation_remainder(struct arena *a, const struct setting_pair *pair);
 
+/* Returns whether a value of the setting turns any check on. `value` may be NULL. */
+bool validation_asks_for_checks(const struct json *value);
+
 #endif

@@ -94,6 +94,8 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: '^/api/.*$'}", "write a path such as /api/*" },
 		{ "{path: 'v1/*'}", "write a path such as /v1/*" },
 		{ "{path: '/users/:id/*'}", "write {name} for one segment" },
+		{ "{path: '/admin/{everything}', methods: [GET]}", "a final /* for the rest of the path" },
+		{ "{path: '/admin/{catchAll}'}", "a final /* for the rest of the path" },
 		{ "{methods: [GET]}", "spec.routes[0].path: expected a path" },
 		{ "/api/*", "spec.routes[0]: string, expected a route" },
 		{ "{path: /*, methods: []}", "write a list such as [GET, POST]" },
@@ -234,6 +236,20 @@ static void an_open_route_with_all_paths_of_a_guarded_one_gets_a_note(void **sta
 	assert_int_equal(found.notes.n, 0);
 }
 
+static void validation_without_a_document_gets_a_warning(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *asks = "routes: [{path: /docs/*, " WEB "}], validation: {requests: enforce}";
+	const struct toolkit_diagnostics found = compile(a, NULL, asks);
+
+	assert_int_equal(found.list.n, 1);
+	assert_non_null(strstr(toolkit_diagnostic_text(a, found.list.at[0]),
+		"spec.validation: has no effect, because routes have no schemas"));
+	assert_int_equal(compile(a, ORDERS, asks).list.n, 0);
+	assert_int_equal(
+		compile(a, NULL, "routes: [{path: /*}], validation: {requests: none}").list.n, 0);
+}
+
 static void an_api_has_at_most_128_routes(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -258,6 +274,7 @@ int main(void)
 		cmocka_unit_test(a_lost_limit_or_header_rule_gets_only_a_warning),
 		cmocka_unit_test(a_policy_that_closes_a_route_makes_no_list_invalid),
 		cmocka_unit_test(an_open_route_with_all_paths_of_a_guarded_one_gets_a_note),
+		cmocka_unit_test(validation_without_a_document_gets_a_warning),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};
 
