@@ -3,7 +3,6 @@ import http.client
 import json
 import re
 import subprocess
-from pathlib import Path
 
 from support.world import CLAIMS, PATIENCE, openssl, proc_read, wait
 
