@@ -66,7 +66,7 @@ spec:
                       certificate:
                         type: string
                         description: >-
-                          A Secret whose only entry is a PEM or DER certificate, under any key. Applies to types JWT and Oauth.
+                          A Secret whose only entry is a PEM or DER certificate, or for JWT a PEM public key. The entry may have any name. Applies to types JWT and Oauth.
                       alias:
                         type: string
                         description: Accepted for compatibility, and ignored.
