@@ -116,6 +116,12 @@ static void add_row(struct cli *cli, struct table *t, const char *title, const s
 		condition_is_true(c) && !str_empty(detail) ? detail : json_get_str(c, "message"));
 }
 
+static bool api_has_only_routes(const struct json *api)
+{
+	return json_path(api, "spec", "routes", NULL) &&
+	       !json_path(api, "spec", "definition", NULL);
+}
+
 /* Adds rows for the conditions that are shown only when they report a problem. */
 static void add_problems(struct cli *cli, struct table *t, const struct json *api)
 {
@@ -125,8 +131,7 @@ static void add_problems(struct cli *cli, struct table *t, const struct json *ap
 
 		if (!r->title || status_check(ref_of(api).kind, api, r).state != CHECK_FAILED)
 			continue;
-		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
-			json_path(api, "spec", "definition", NULL) &&
+		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) && !api_has_only_routes(api) &&
 			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
 			detail = arena_printf(cli->arena,
 				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
