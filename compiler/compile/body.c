@@ -242,13 +242,13 @@ static void form_of_swagger2(
 	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
 {
 	const bool is_compatible = body->level == VALIDATION_COMPATIBLE;
-	const bool has_types = json_len(op->consumes.at) > 0;
+	const bool has_types = json_len(op->consumes) > 0;
 	const bool is_joined = body->types.n > 0;
 	const struct place none = { .path = "" };
 
 	body->required &= !is_compatible && form_is_required(op);
 	if (has_types || is_compatible)
-		read_types(b, r, op->place, op->consumes.at, none, body);
+		read_types(b, r, op->place, op->consumes, none, body);
 	if (!has_types) {
 		(void)add_media(b, r, body, op->place, "application/x-www-form-urlencoded", none);
 		(void)add_media(b, r, body, op->place, "multipart/form-data", none);
@@ -269,7 +269,7 @@ static bool request_of_swagger2(
 		}
 		if (p->in == PARAMETER_IN_BODY) {
 			body->required &= p->required;
-			read_types(b, r, op->place, op->consumes.at, p->schema, body);
+			read_types(b, r, op->place, op->consumes, p->schema, body);
 			return true;
 		}
 	}
@@ -330,7 +330,7 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 	if (!r->swagger2)
 		read_content(b, r, p, body);
 	else if (json_get(p.at, "schema"))
-		read_types(b, r, op->place, op->produces.at, place_get(r, p, "schema"), body);
+		read_types(b, r, op->place, op->produces, place_get(r, p, "schema"), body);
 }
 
 /* The gateway reads all of such a body to validate it. */

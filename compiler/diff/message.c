@@ -320,6 +320,6 @@ void diff_messages(
 			"was removed; callers may still send it");
 	payloads_compare(d, old->request_body.at, fresh->request_body, true);
 	responses_compare(d, old->responses.at, fresh->responses);
-	media_lists_compare(d, old->consumes.at, fresh->consumes);
-	media_lists_compare(d, old->produces.at, fresh->produces);
+	media_lists_compare(d, old->consumes, operation_media_list(d->fresh, fresh, "consumes"));
+	media_lists_compare(d, old->produces, operation_media_list(d->fresh, fresh, "produces"));
 }

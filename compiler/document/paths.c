@@ -117,12 +117,6 @@ static void spanning_mark(struct model *m, const struct vec *parameters, struct 
 	}
 }
 
-static struct place own_or_roots(
-	struct reader *r, struct place own, struct place root, const char *key)
-{
-	return place_get(r, json_get(own.at, key) ? own : root, key);
-}
-
 /* Its names, and what callers send and receive. */
 static void interface_read(
 	struct reader *r, struct root *root, const struct item *item, struct model_operation *op)
@@ -133,8 +127,8 @@ static void interface_read(
 	op->parameters = parameters_read(r, op->place, &item->parameters, &root->parameters);
 	op->request_body = place_get(r, op->place, "requestBody");
 	op->responses = place_get(r, op->place, "responses");
-	op->consumes = own_or_roots(r, op->place, root->place, "consumes");
-	op->produces = own_or_roots(r, op->place, root->place, "produces");
+	op->consumes = operation_media_list(r, op, "consumes").at;
+	op->produces = operation_media_list(r, op, "produces").at;
 	matrix_mark(r, op, item->path);
 }
 
@@ -332,6 +326,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	item.place = p;
 	if (!follow(r, root, &item.place))
 		return;
+	item.place = place_settle(r, item.place);
 	item.parameters = parameters_read(r, item.place, &(struct vec){ 0 }, &root->parameters);
 	json_foreach (v, item.place.at) {
 		enum method method = model_method_of(r, json_key(v));

@@ -30,8 +30,8 @@ static struct json *type_declare(struct reader *r, const struct model_operation 
 	/* An operation's own `consumes` replaces the inherited list, so a new one must repeat
 	 * that. */
 	if (!json_get(op->place.at, "consumes"))
-		list = json_is_array(op->consumes.at) ? json_dup(r->a, op->consumes.at)
-						      : json_format(r->a, "['application/json']");
+		list = json_is_array(op->consumes) ? json_dup(r->a, op->consumes)
+						   : json_format(r->a, "['application/json']");
 	json_add_str(r->a, list, type);
 	return proposal_update(r, op->place.at, json_format(r->a, "{'consumes':%j}", list));
 }

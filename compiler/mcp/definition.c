@@ -205,9 +205,9 @@ static void body_add(struct maker *maker, struct media m, const struct json *bod
  * without `consumes` accepts such forms. */
 static bool form_is_possible(const struct maker *maker, const struct model_parameter *p)
 {
-	bool accepts_form = !json_first(maker->op->consumes.at);
+	bool accepts_form = !json_first(maker->op->consumes);
 
-	json_foreach (v, maker->op->consumes.at)
+	json_foreach (v, maker->op->consumes)
 		accepts_form |= json_is_str(v) && str_starts(json_str(v), FORM_TYPE);
 	return accepts_form && !str_eq(json_get_str(p->place.at, "type"), "file");
 }
@@ -226,7 +226,7 @@ static void parameter_add(struct maker *maker, const struct model_parameter *p)
 	const bool is_whole_query = p->in == PARAMETER_IN_QUERYSTRING;
 
 	if (p->in == PARAMETER_IN_BODY) {
-		body_add(maker, media_of_list(maker->r, maker->op->consumes.at, p->schema),
+		body_add(maker, media_of_list(maker->r, maker->op->consumes, p->schema),
 			p->place.at);
 		return;
 	}
@@ -367,7 +367,7 @@ static struct media media_of_response(struct maker *maker, struct place response
 	if (!maker->r->swagger2)
 		return media_of_content(maker->r, place_get(maker->r, response, "content"));
 	return schema.at && !str_eq(json_get_str(schema.at, "type"), "file")
-		       ? media_of_list(maker->r, maker->op->produces.at, schema)
+		       ? media_of_list(maker->r, maker->op->produces, schema)
 		       : (struct media){ 0 };
 }
 
@@ -377,7 +377,7 @@ static bool response_has_other_format(
 	const struct maker *maker, const struct json *response, const struct json *schema)
 {
 	const struct json *types =
-		maker->r->swagger2 ? maker->op->produces.at : json_get(response, "content");
+		maker->r->swagger2 ? maker->op->produces : json_get(response, "content");
 
 	json_foreach (v, types) {
 		const struct span type =

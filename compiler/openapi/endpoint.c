@@ -1,6 +1,7 @@
 #include "compiler/openapi/endpoint.h"
 
 #include <ctype.h>
+#include <stdio.h>
 
 #include "compiler/openapi/endpoint_config.h"
 #include "compiler/openapi/model.h"
@@ -315,13 +316,12 @@ static char *plain(struct arena *a, const char *text, const char *kept)
 
 char *endpoint_owner_name(struct arena *a, const struct model *m, const char *operation)
 {
-	const char *api = arena_printf(a, "%.100s_%.50s", m->title, m->version);
+	char name[360];
 
-	if (isdigit((unsigned char)*api))
-		api = arena_printf(a, "_%s", api);
-	if (operation)
-		api = arena_printf(a, "%s_%.200s", api, operation);
-	return plain(a, api, "_");
+	(void)snprintf(name, sizeof(name), "%s%.100s_%.50s%s%.200s",
+		m->title && isdigit((unsigned char)*m->title) ? "_" : "", m->title, m->version,
+		operation ? "_" : "", operation ? operation : "");
+	return plain(a, name, "_");
 }
 
 static void set_name(

@@ -184,7 +184,7 @@ static void read_swagger2(
 			add(r, op, p, of, "", "", NULL);
 		return;
 	}
-	type = json_str(json_at(op->produces.at, 0));
+	type = json_str(json_at(op->produces, 0));
 	add(r, op, p, of, type ? type : "application/json", "", one);
 }
 

@@ -110,6 +110,14 @@ const struct model_operation *model_path_find_operation(
 	return NULL;
 }
 
+struct place operation_media_list(
+	struct reader *r, const struct model_operation *op, const char *key)
+{
+	const struct place root = { .path = "", .at = r->root };
+
+	return place_get(r, json_get(op->place.at, key) ? op->place : root, key);
+}
+
 const char *operation_describe(struct arena *a, const struct model_operation *op)
 {
 	return op->route ? arena_printf(a, "the route %.200s", op->route->name)

@@ -146,12 +146,13 @@ struct model_operation {
 				      that it does not override */
 	struct place request_body; /* may be a `$ref` */
 	struct place responses;
-	struct place consumes; /* Swagger 2: its own list, or else the root's */
-	struct place produces;
+	const struct json *consumes; /* Swagger 2: its own list, or else the root's */
+	const struct json *produces;
 	struct vec rules;		   /* struct model_rule *: those that match, in order */
 	const struct vec *required_scopes; /* x-apim-scopes; NULL: none */
 	bool has_last_slash;		   /* in the document; template lacks it */
 	bool is_hidden;
+	bool is_mocked;
 	bool secured;
 	bool optional;			 /* a client certificate is enough */
 	struct model_security *security; /* NULL or without names: the default Security */
@@ -169,7 +170,6 @@ struct model_operation {
 	struct place item;		    /* the path item around it */
 	struct contract_operation contract; /* what extension.c reads */
 	struct vec twins;		    /* struct model_operation *: joined with this one */
-	bool is_mocked;
 	struct vec examples; /* struct contract_example *: they answer instead of an endpoint */
 	struct operation_bodies *bodies; /* body.c; NULL: not validated */
 };
@@ -252,6 +252,10 @@ struct map model_paths_by_shape(struct arena *a, const struct model *m);
 /* Returns the path's operation with this method, even if it is hidden, or NULL. */
 const struct model_operation *model_path_find_operation(
 	const struct model_path *p, enum method method);
+
+/* Returns the place of Swagger 2's "consumes" or "produces" that applies to the operation. */
+struct place operation_media_list(
+	struct reader *r, const struct model_operation *op, const char *key);
 
 /* Returns "the route GET /login" or "GET /orders", for messages. */
 const char *operation_describe(struct arena *a, const struct model_operation *op);

@@ -106,8 +106,8 @@ static void swagger_2_is_read_in_the_terms_of_openapi_3(void **state UNUSED)
 	parameter_expect(op, 2, "t", PARAMETER_IN_HEADER, STYLE_TAB_DELIMITED, false);
 	p = parameter_expect(op, 3, "b", PARAMETER_IN_BODY, STYLE_FORM, false);
 	assert_string_equal(json_get_str(p->schema.at, "type"), "object");
-	assert_string_equal(json_str(json_at(op->consumes.at, 0)), "a/root");
-	assert_string_equal(json_str(json_at(op->produces.at, 0)), "b/own");
+	assert_string_equal(json_str(json_at(op->consumes, 0)), "a/root");
+	assert_string_equal(json_str(json_at(op->produces, 0)), "b/own");
 }
 
 static void a_joined_operation_keeps_its_own_parameters(void **state UNUSED)
