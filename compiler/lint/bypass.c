@@ -1,5 +1,6 @@
 #include "compiler/lint/bypass.h"
 
+#include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -22,6 +23,13 @@ bool bypass_is_exception(const struct model_operation *op, const char *field, co
 		return true;
 	return str_eq(field, "security") && (json_is_true(own_value(op, "open", NULL)) ||
 						    json_is_true(own_value(op, "signIn", NULL)));
+}
+
+bool bypass_is_cleared(const struct model_operation *op, const struct guard *g)
+{
+	const struct json *value = own_value(op, g->field, g->member);
+
+	return value && !setting_has_entries(g->member ? json_get(value, g->member) : value);
 }
 
 /* Names the setting that makes the operation an exception. */

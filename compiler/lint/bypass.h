@@ -17,4 +17,7 @@ bool bypass_find(const struct guard_pair *pair, struct bypass *ret);
 /* Returns whether a rule for this operation alone decides the field. */
 bool bypass_is_exception(const struct model_operation *op, const char *field, const char *member);
 
+/* Returns whether such a rule gives the guard an empty value, which drops it on purpose. */
+bool bypass_is_cleared(const struct model_operation *op, const struct guard *g);
+
 #endif

@@ -188,7 +188,7 @@ static void wildcard_check(const struct guard_pair *pair)
 			g->find_lacking(pair), method_name(pair->strict->method),
 			pair->strict->template);
 
-		if (g->flags & GUARD_WARNS) {
+		if ((g->flags & GUARD_WARNS) && !bypass_is_cleared(pair->lax, g)) {
 			reader_warn(r, "GuardDropped", pair->lax->place, "%s", text);
 			return;
 		}

@@ -48,10 +48,14 @@ bool operation_is_in_maintenance(const struct model_operation *op)
 }
 
 /* Returns whether a check asks `op` to repeat the guards of `other`, or to state an exception. That
- * is so for a HEAD and its GET, and for a route and the paths whose calls it may take. */
+ * is so for a HEAD and its GET, and for a wildcard or route and the paths whose calls it may take.
+ */
 static bool operation_is_compared(
 	const struct model_operation *op, const struct model_operation *other)
 {
+	if (!op->route && str_ends(op->template, "/*") && op->method == other->method)
+		return str_ends(other->template, "}") &&
+		       template_covers(op->template, other->template);
 	if (!op->route)
 		return op->method == METHOD_HEAD && other->method == METHOD_GET &&
 		       str_eq(op->template, other->template);
@@ -65,7 +69,7 @@ static bool operation_is_compared(
 /* Returns whether the value may state an exception from the setting of another operation. */
 static bool use_states_exception(const struct rule_use *use)
 {
-	if (!use->op->route && use->op->method != METHOD_HEAD)
+	if (!use->op->route && use->op->method != METHOD_HEAD && !str_ends(use->op->template, "/*"))
 		return false;
 	vec_foreach (const struct model_path *, p, &use->m->paths)
 		vec_foreach (const struct model_operation *, other, &p->operations) {

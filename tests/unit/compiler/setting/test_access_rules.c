@@ -87,7 +87,12 @@ static void a_wildcard_needs_the_rules_of_its_sibling(void **state UNUSED)
 		{ RANGE("10.0.0.0/8"), "{match: 'tag:t', " RANGE("10.0.0.0/7") "}", refused },
 		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, " RANGE("10.0.0.0/7") "}", warned },
 		{ "respond: {status: 410}", "", refused },
-		{ "respond: {status: 410}", "{match: GET /f/*, respond: {}}", warned },
+		{ "respond: {status: 410}", "{match: GET /f/*, respond: {}}", "" },
+		{ "respond: {status: 410}, scopes: [a]", "{match: GET /f/*, respond: {}}", warned },
+		{ "scopes: [a]", "{match: GET /f/*, scopes: []}", "" },
+		{ "scopes: [a]", "{match: 'tag:t', scopes: []}", warned },
+		{ "claims: {a: [b]}", "{match: GET /f/*, claims: {}}", "" },
+		{ "rateLimits: [a]", "{match: GET /f/*, rateLimits: []}", "" },
 		{ "respond: {status: 410}, hidden: true", "", warned },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();

@@ -226,7 +226,8 @@ static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
 		{ "headers: {request: {remove: [A]}}", "retries: 1", refused },
 		{ "headers: {request: {fromClaims: {A: sub}}}", SETS("response", "A: b"), refused },
 		{ SETS("request", "A: b"), SETS("request", "a: b"), "" },
-		{ SETS("request", "A: b"), "headers: {request: {}}",
+		{ SETS("request", "A: b"), "headers: {request: {}}", "" },
+		{ SETS("request", "A: b"), SETS("request", "B: b"),
 			"warning: paths./f/*.get: lacks" },
 		{ SETS("response", "A: b"), "retries: 1", "" },
 	};
