@@ -1,6 +1,7 @@
 #include "compiler/lint/obstacle.h"
 
 #include "compiler/lint/bypass.h"
+#include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
@@ -93,16 +94,30 @@ static bool use_avoids_bypass(const struct rule_use *use, const char *member)
 	return false;
 }
 
+/* Returns whether the route's backend matters even if it is never called. It decides with which
+ * operations the route's guards are compared, and whether the route may cover a documented path. */
+static bool route_needs_backend(const struct model *m, const struct model_operation *op)
+{
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		if (!p->is_route && template_covers(op->template, p->template))
+			return true;
+		vec_foreach (const struct model_operation *, other, &p->operations)
+			if (!other->contract.fixed_response &&
+				operations_share_backend(m, op, other))
+				return true;
+	}
+	return false;
+}
+
 const char *obstacle_of_backend_setting(const struct rule_use *use)
 {
-	/* A route's backend also decides with which other routes its guards are compared. */
 	const bool locates_route = use->op->route && (use->row->levels & SETTING_APPLIES_IF_HIDDEN);
 
 	if (use->op->is_mocked)
 		return operation_text(use,
 			"is mocked; set x-wso2-endpoint-implementation-type: ENDPOINT for that operation, or remove the setting");
 	if (!use->op->contract.fixed_response || operation_is_in_maintenance(use->op) ||
-		locates_route)
+		(locates_route && route_needs_backend(use->m, use->op)))
 		return NULL;
 	return operation_text(
 		use, "has a fixed response, and calls no backend; remove respond or this setting");
@@ -174,6 +189,8 @@ const char *obstacle_of_retry_on(const struct rule_use *use)
 {
 	const char *obstacle = obstacle_of_backend_setting(use);
 
+	if (use->op->method & (METHOD_POST | METHOD_PATCH))
+		return "POST and PATCH are never retried after a response; match another method, or remove the setting";
 	/* compile_check_retry_on refuses the same in a rule. */
 	if (obstacle || !use->rule->is_route || backends_are_retried(use->op, use->op->production))
 		return obstacle;

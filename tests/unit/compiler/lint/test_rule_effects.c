@@ -244,7 +244,11 @@ static void the_fields_of_routes_are_checked_like_rules(void **state UNUSED)
 		{ ROUTES(A("open: true") B("scopes: [a]")) RULES(ALL("open: true")), "" },
 		{ ROUTES(A("retries: 1") B("")) RULES(ALL("retries: 2")), "" },
 		{ ROUTES(A("respond: {status: 410}")) RULES(ALL("respond: {status: 503}")), "" },
-		{ ROUTES(A("respond: {status: 410}, " BACKENDS)), "" },
+		{ ROUTES(A("respond: {status: 410}, " BACKENDS) B("")),
+			"routes[0].backends: has no effect, because the route /a/* has a fixed" },
+		{ ROUTES(A("respond: {status: 410}, " BACKENDS) BELOW_A("respond: {}, " BACKENDS)),
+			"" },
+		{ ROUTES(A("retryOn: [503], retries: 1, methods: [POST]")), "routes[0].retryOn: " },
 		{ ROUTES(A("rateLimits: [a]") BELOW_A("rateLimits: []")), "" },
 		{ ROUTES(A("rateLimits: [a]") B("rateLimits: [], backendPath: /a/b/*")), "" },
 		{ ROUTES(A("validation: {requests: none}")), "" },
@@ -269,6 +273,8 @@ static void the_fields_of_routes_are_checked_like_rules(void **state UNUSED)
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		assert_warning_at(NULL, cases[i][0], "spec.", cases[i][1]);
+	/* Without its own backend, this route would be refused. */
+	assert_warns("/a/x: {get: {}}", ROUTES(A("respond: {status: 410}, " BACKENDS)), "");
 }
 
 static void an_effect_in_any_document_counts(void **state UNUSED)
