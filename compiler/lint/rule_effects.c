@@ -4,6 +4,7 @@
 
 #include "compiler/lint/guards.h"
 #include "compiler/lint/obstacle.h"
+#include "compiler/openapi/template.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -181,6 +182,44 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 	return true;
 }
 
+/* Returns whether `wide` is as wide as `rule`, and so will match its future operations, too. A
+ * resolved match has no tag, so a tag is known only by its present operations. */
+static bool rule_covers(const struct model_rule *wide, const struct model_rule *rule)
+{
+	size_t n_common = 0;
+
+	if (wide->is_for_all || rule->is_for_all)
+		return wide->is_for_all;
+	if (rule->prefix)
+		return wide->prefix && template_covers(wide->prefix, rule->prefix);
+	/* Both lists are in the same order. */
+	vec_foreach (const struct model_operation *, op, &wide->operations)
+		if (n_common < rule->operations.n && op == rule->operations.at[n_common])
+			n_common++;
+	return n_common == rule->operations.n;
+}
+
+/* Adds what becomes of the rule's value at an operation of a later release, which the narrower
+ * rules do not match. A default exists for such operations. */
+static void fate_add_future(
+	struct row_check *c, struct model *m, const struct model_rule *rule, struct fate *fate)
+{
+	const struct model_operation *present = rule->operations.at[0];
+	struct model_operation *future = arena_alloc(c->a, sizeof(*future));
+
+	vec_foreach (struct model_rule *, other, &present->rules)
+		if (!other->is_route && rule_covers(other, rule))
+			vec_add(c->a, &future->rules, other);
+	future->place = present->place;
+	const struct sources *s = sources_get(c, m, future);
+
+	vec_foreach (const struct setting_origin *, o, &s->origins)
+		if (o->rule == rule) {
+			outcome_add(c->a, &fate->outcomes, (struct outcome){ o->value, s->merged });
+			fate->winner = winner_find(s, o);
+		}
+}
+
 static void replacement_warn(struct reader *r, const struct model_rule *rule, struct place p,
 	const struct model_rule *winner)
 {
@@ -226,6 +265,8 @@ static void setting_check(struct row_check *c, size_t i)
 			if (!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
 				    &fate))
 				return;
+		if (fate.winner && !fate.winner->is_route && rule->operations.n > 0)
+			fate_add_future(c, m, rule, &fate);
 	}
 	const struct place replaced =
 		replaced_part_find(&(struct reader){ .a = c->a }, p, &fate.outcomes);

@@ -2,7 +2,8 @@
  *
  * A setting has no effect if stronger sources replace it, or if it meets an obstacle
  * (lint/obstacle.h). A setting whose value applies anyway gets no warning, because its author gets
- * what they wrote. Neither does a rule that matches nothing. */
+ * what they wrote. Neither does a default that only narrower rules replace, nor a rule that matches
+ * nothing. */
 #ifndef COMPILER_LINT_RULE_EFFECTS_H
 #define COMPILER_LINT_RULE_EFFECTS_H
 

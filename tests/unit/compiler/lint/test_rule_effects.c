@@ -129,8 +129,8 @@ static void a_setting_needs_only_one_operation_on_which_it_has_an_effect(void **
 	static const char *const cases[][2] = {
 		{ X(ALLOW("10.1.0.0/16")) TAG(ALLOW("10.0.0.0/8")), "[0].sourceRanges: has no" },
 		{ TAG(ALLOW("10.0.0.0/8")) X(ALLOW("10.1.0.0/16")), "" },
-		{ TAG("retries: 1") X("retries: 2") "{match: GET /y, retries: 3}",
-			"[0].retries: has no" },
+		{ TAG("retries: 1") X("retries: 2") TAG("retries: 3") "{match: GET /y, retries: 1}",
+			"[1].retries: has no" },
 		{ TAG("retries: 1") X("retries: 2") "{match: GET /y, retries: 1}", "" },
 		{ X("retries: 1") ALL("retries: 2"),
 			"[0].retries: is replaced by a later rule for \"*\"" },
@@ -159,6 +159,38 @@ static void a_setting_needs_only_one_operation_on_which_it_has_an_effect(void **
 		assert_warns(PATHS(""), arena_printf(a, RULES("%s"), cases[i][0]), cases[i][1]);
 }
 
+static void a_default_for_later_operations_survives_narrower_rules(void **state UNUSED)
+{
+#define RULE(match, settings) "{match: '" match "', " settings "}, "
+#define EACH(settings) RULE("GET /a/b/x", settings) RULE("GET /a/b/y", settings)
+#define SETS(name, value) "headers: {response: {set: {" name ": " value "}}}"
+	static const char paths[] = "/a/b/x: {get: {tags: [t]}}, /a/b/y: {get: {tags: [t]}}";
+	static const char *const cases[][2] = {
+		{ ALL("tool: {enabled: false}") EACH("tool: {enabled: true}"), "" },
+		{ ALL("hidden: true") EACH("hidden: false"), "" },
+		{ ALL("scopes: [admin]") EACH("scopes: [read]"), "" },
+		{ ALL("retries: 1") TAG("retries: 2"), "" },
+		{ ALL("retries: 1") RULE("/a/*", "retries: 2"), "" },
+		{ TAG("retries: 1") EACH("retries: 2"), "" },
+		{ RULE("/a/*", "retries: 1") EACH("retries: 2"), "" },
+		{ RULE("/a/*", "retries: 1") TAG("retries: 2"), "" },
+		{ RULE("/a/*", "retries: 1") RULE("/a/b/*", "retries: 2"), "" },
+		{ ALL(SETS("A", "a")) ALL(SETS("B", "b")) EACH(SETS("A", "c")), "" },
+		{ ALL("retries: 1") ALL("retries: 2") EACH("retries: 3"),
+			"[0].retries: is replaced by a later rule for \"*\"" },
+		{ TAG("retries: 1") TAG("retries: 2") EACH("retries: 3"),
+			"[0].retries: has no effect, because later rules such as spec.operations[1] " },
+		{ TAG("retries: 1") RULE("/a/*", "retries: 2"), "[0].retries: has no" },
+		{ RULE("/a/b/*", "retries: 1") RULE("/a/*", "retries: 2"), "[0].retries: has no" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_warns(paths,
+			arena_printf(a, "mcp: {enabled: true}, " RULES("%s"), cases[i][0]),
+			cases[i][1]);
+}
+
 static void a_setting_that_meets_an_obstacle_gets_a_warning(void **state UNUSED)
 {
 #define BECAUSE ": has no effect, because "
@@ -166,8 +198,10 @@ static void a_setting_that_meets_an_obstacle_gets_a_warning(void **state UNUSED)
 		{ PATHS(MOCKED), RULES(X(BACKENDS)), "[0].backends" BECAUSE "GET /x is mocked" },
 		{ PATHS(MOCKED), RULES(X("timeoutSeconds: 1")), "[0].timeoutSeconds" BECAUSE },
 		{ PATHS(MOCKED), RULES(TAG(BACKENDS)), "" },
-		{ PATHS(MOCKED), RULES(TAG("retries: 1") "{match: GET /y, retries: 2}"),
-			"[0].retries" BECAUSE },
+		{ PATHS(MOCKED), RULES(TAG("retries: 1") "{match: GET /y, retries: 2}"), "" },
+		{ "/x: {post: {}, patch: {}}", RULES(ALL("retries: 1, retryOn: [503]")),
+			"[0].retryOn" BECAUSE "POST and PATCH are never retried" },
+		{ "/x: {post: {}, put: {}}", RULES(ALL("retries: 1, retryOn: [503]")), "" },
 		{ PATHS(""), RULES(X("backendPath: /a, respond: {status: 410}")),
 			"[0].backendPath" BECAUSE "GET /x has a fixed response" },
 		{ PATHS(""), RULES(X("scopes: [a]") TAG("hidden: true")),
@@ -299,6 +333,7 @@ int main(void)
 		cmocka_unit_test(a_setting_that_later_rules_replace_gets_a_warning),
 		cmocka_unit_test(each_field_of_a_rule_has_its_values_in_this_file),
 		cmocka_unit_test(a_setting_needs_only_one_operation_on_which_it_has_an_effect),
+		cmocka_unit_test(a_default_for_later_operations_survives_narrower_rules),
 		cmocka_unit_test(a_setting_that_meets_an_obstacle_gets_a_warning),
 		cmocka_unit_test(the_idioms_of_the_manual_get_no_warning),
 		cmocka_unit_test(the_fields_of_routes_are_checked_like_rules),
