@@ -11,6 +11,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "security-svc/shared_key.h"
 
 static bool consumer_has_key(const struct json *consumer, const struct map *hashes)
 {
@@ -68,11 +69,27 @@ static struct json *consumers_merge(
 	return merged;
 }
 
-/* Returns the live policy with the new deny list and consumers applied, or NULL to leave it
- * unchanged. */
-static const char *policy_restrict(
-	struct arena *a, const struct json *live, const struct security *s)
+/* An entry whose key is withdrawn stays without it, so that the settings of APIs do not change.
+ * Returns whether the policy has an entry for a shared key. */
+static bool shared_keys_update(
+	const struct world *w, const struct security *s, struct security_policy *policy)
 {
+	bool has_any = false;
+
+	vec_foreach (struct security_policy_entry *, e, &policy->entries)
+		if (e->shared_key) {
+			e->key = shared_key_refresh(w, s, e->shared_key, e->key);
+			has_any = true;
+		}
+	return has_any;
+}
+
+/* Returns the live policy with the new shared keys, deny list and consumers applied, or NULL to
+ * leave it unchanged. */
+static const char *policy_restrict(
+	const struct world *w, const struct json *live, const struct security *s)
+{
+	struct arena *a = w->arena;
 	size_t n = 0;
 	const char *text = data_entry(a, live, SECURITY_POLICY_KEY, &n);
 	struct security_policy policy;
@@ -80,7 +97,9 @@ static const char *policy_restrict(
 
 	if (!text || !security_policy_read(a, text, n, &policy, &ignored))
 		return NULL;
-	if (!s->deny && !s->consumers.valid && !policy.consumers)
+	const bool has_shared_keys = shared_keys_update(w, s, &policy);
+
+	if (!has_shared_keys && !s->deny && !s->consumers.valid && !policy.consumers)
 		return NULL;
 	policy.deny = deny_union(a, policy.deny, s->deny);
 	/* Entries that were removed give way, because gateways could not load a longer list. */
@@ -104,7 +123,7 @@ void outdated_secret_apply(struct plan *p, const struct security *s)
 	if (!live || !world_child(p->world, KIND_SECRET, name, &recorded))
 		return;
 	data = json_dup(p->arena, json_get(live, "data"));
-	text = policy_restrict(p->arena, live, s);
+	text = policy_restrict(p->world, live, s);
 	if (text)
 		json_set_str(p->arena, data, SECURITY_POLICY_KEY,
 			base64_encode(p->arena, text, strlen(text)));

@@ -7,6 +7,8 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/plan/world.h"
 #include "lib/x509/cert.h"
 
 enum {
@@ -84,4 +86,35 @@ const char *shared_key_convert(
 			"entry \"%s\" of Secret \"%s\" ends with a line break, which counts as part of the key; remove it if the application trims its key",
 			ref->entry, ref->secret);
 	return NULL;
+}
+
+static const struct security_entry *entry_find(
+	struct arena *a, const struct security *s, const char *name)
+{
+	vec_foreach (const struct security_entry *, e, &s->entries)
+		if (e->shared_key && e->shared_key->secret && e->shared_key->entry &&
+			str_eq(shared_key_name(a, e->shared_key), name))
+			return e;
+	return NULL;
+}
+
+const char *shared_key_refresh(
+	const struct world *w, const struct security *s, const char *name, const char *last)
+{
+	const struct security_entry *e = entry_find(w->arena, s, name);
+	struct findings ignored;
+	struct span stored, key;
+
+	if (!e)
+		return NULL;
+	const struct json *secret =
+		world_get(w, KIND_SECRET, w->root_ref.ns, e->shared_key->secret);
+
+	if (!secret)
+		return last;
+	findings_init(&ignored, w->arena);
+	stored.at = data_entry(w->arena, secret, e->shared_key->entry, &stored.n);
+	if (!stored.at || shared_key_convert(e, stored, &ignored, &key))
+		return NULL;
+	return base64_encode(w->arena, key.at, key.n);
 }

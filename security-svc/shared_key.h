@@ -8,6 +8,7 @@
 struct findings;
 struct security;
 struct security_entry;
+struct world;
 
 /* Refuses each sharedKey of a Security in the operator's namespace, where all teams can use it. */
 void shared_keys_refuse(const struct security *s, struct findings *f);
@@ -17,5 +18,10 @@ void shared_keys_refuse(const struct security *s, struct findings *f);
  * key ends with a line break. */
 const char *shared_key_convert(
 	const struct security_entry *e, struct span stored, struct findings *f, struct span *ret);
+
+/* Returns the key `name` in base64 for a Security that is not Ready, or NULL if it is no longer
+ * listed or its entry is missing or invalid. Returns `last` while its whole Secret is missing. */
+const char *shared_key_refresh(
+	const struct world *w, const struct security *s, const char *name, const char *last);
 
 #endif

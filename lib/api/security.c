@@ -290,10 +290,12 @@ static void add_entry(struct arena *a, const struct json *object, const char *pa
 	}
 	fields_read(f, path, object, entry_fields, ARRAY_LEN(entry_fields), e);
 	vec_add(a, &ret->entries, e);
+	/* A key still counts as listed if the type is misspelled. */
+	if ((ret->type == SECURITY_JWT || ret->type == SECURITY_UNKNOWN) &&
+		field_given(object, "sharedKey"))
+		shared_key_decode(json_get(object, "sharedKey"), e, f);
 	if (ret->type == SECURITY_UNKNOWN)
 		return;
-	if (ret->type == SECURITY_JWT && field_given(object, "sharedKey"))
-		shared_key_decode(json_get(object, "sharedKey"), e, f);
 	check_entry(ret->type, e, f);
 	check_urls(e, f);
 	check_external(object, e, f);

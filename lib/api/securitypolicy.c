@@ -142,8 +142,8 @@ static void read_entry(struct arena *a, const struct json *v, const char *path,
 			ARRAY_LEN(key_fields), k);
 		vec_add(a, &e->keys, k);
 	}
-	if (ret->type == SECURITY_JWT &&
-		(e->shared_key ? !e->key : !e->issuer || (e->keys.n == 0 && !e->jwks_url)))
+	if (ret->type == SECURITY_JWT && !e->shared_key &&
+		(!e->issuer || (e->keys.n == 0 && !e->jwks_url)))
 		finding_add(f, FINDING_INVALID_FIELD, path, "has no issuer or no key");
 	vec_add(a, &ret->entries, e);
 }

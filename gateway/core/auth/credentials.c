@@ -253,12 +253,13 @@ static bool read_shared_key(struct loader *l, const struct json *v, struct crede
 	return true;
 }
 
+/* An entry without "key" has had its key withdrawn, and verifies no token. */
 static bool read_shared_keys(struct loader *l, const struct json *root, struct credential_set *set)
 {
 	size_t i = 0;
 
 	json_foreach (v, json_get(root, "entries")) {
-		if (json_get(v, "sharedKey") && !read_shared_key(l, v, set))
+		if (json_get(v, "sharedKey") && json_get(v, "key") && !read_shared_key(l, v, set))
 			return field_within(l->err, "entries", i);
 		i++;
 	}

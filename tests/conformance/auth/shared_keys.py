@@ -196,6 +196,8 @@ def a_member_uses_only_the_shared_key_in_its_own_file(world, _):
     wait("the new version", lambda: pod.report("a").get("credentials") == {"login.json": "second"})
     assert not [path for path in pod.report("a")["files"] if "login" in path]
     assert (both(OLD), both(NEW), both(STAFF), pod.pids()) == ([401, 401], [200, 401], [401, 200], processes)
+    pod.write_credentials("a", "login", json.dumps({"type": "jwt", "entries": [{"sharedKey": "env/KEY"}]}))
+    wait("the withdrawn key", lambda: both(NEW) == [401, 401])
     pod.write_credentials("a", "login", None)
     wait("the missing file", lambda: both(NEW) == [500, 401])
     assert pod.refusal("c", pod.offer("c", api("/c"), conf, {"login": None}))["reason"] == "CredentialsUnavailable"

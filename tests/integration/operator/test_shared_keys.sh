@@ -42,6 +42,7 @@ for o in json.load(sys.stdin)["items"]:
 
 carriers='Secret.default.login-security Secret.default.member-credentials-login Secret.default.shop-env Secret.default.store-credentials-login Secret.default.team.access-N'
 only_carriers_have() { places_collect && same "$carriers" "$(search "$1")"; }
+nothing_has() { places_collect && same '' "$(search "$1")"; }
 pack_has() { k get secrets -o json | jq -r '.items[] | select(.metadata.name | startswith("team.access-")).data[]? | @base64d' | grep -F "$(printf %s "$1" | base64 -w0)"; }
 
 test_1_only_the_secrets_with_credentials_have_the_key() {
@@ -78,9 +79,8 @@ test_3_a_job_and_a_refusal_do_not_have_the_key() {
 	key_set "$short"
 	eventually condition security login ResolvedRefs False InvalidSecret
 	k get security login -o 'jsonpath={.status.problem}' | grep -F 'less than 32 bytes'
-	places_collect
+	eventually nothing_has "$second"
 	same Secret.default.shop-env "$(search "$short")"
-	same '' "$(search "$second" | tr ' ' '\n' | grep -vE '^Secret\.default\.(login-security|[a-z]+-credentials-login|team\.access-N)$')"
 }
 
 test_4_the_operators_namespace_and_an_old_image_refuse_the_key() {

@@ -117,6 +117,72 @@ static void the_operators_namespace_has_no_shared_key(void **state)
 	assert_null(plan_apply_find(p, KIND_SECRET, "s-security"));
 }
 
+#define OLD "b2xk"
+#define NEW KEY KEY
+#define REF(entry) "{sharedKey: {secret: env, entry: " #entry "}}"
+#define BOTH "securityConfig: [" REF(A) ", " REF(B) "]"
+#define MISTAKE ", deny: [{values: [a]}]"
+
+/* Reconciles a Security whose last valid version has the key OLD in entries A and B, and returns
+ * both keys afterwards. `data` is that of the user's Secret, or NULL if it is missing. */
+static const char *keys_after(struct arena *a, const char *spec, const char *data)
+{
+	const char *text = json_text(a,
+		json_format(a,
+			"{'type':'jwt','entries':[{'sharedKey':'env/A','key':%s},{'sharedKey':'env/B','key':%s}]}",
+			OLD, OLD));
+	struct test_world *t = test_world_new(a);
+	struct security_policy policy;
+	struct err err;
+
+	test_world_add(t,
+		arena_printf(a,
+			"kind: Security\nmetadata: {name: s, namespace: n}\nspec: {%s}\n"
+			"status: {children: [{kind: Secret, name: s-security, version: a, state: '', applied: b}]}\n",
+			spec));
+	test_world_add(t,
+		arena_printf(a,
+			"kind: Secret\nmetadata: {name: s-security, namespace: n}\ndata: {security.json: %s}\n",
+			base64_encode(a, text, strlen(text))));
+	if (data)
+		test_world_add(t,
+			arena_printf(a,
+				"kind: Secret\nmetadata: {name: env, namespace: n}\ndata: {%s}\n",
+				data));
+	test_world_root(t, KIND_SECURITY, "n", "s");
+	const struct plan *p = test_world_run(t, security_needs, security_reconcile);
+
+	text = data_entry(a, test_applied(p, KIND_SECRET, "s-security"), SECURITY_POLICY_KEY, NULL);
+	assert_true(security_policy_read(a, text, strlen(text), &policy, &err));
+	assert_int_equal(policy.entries.n, 2);
+	const struct security_policy_entry *first = policy.entries.at[0];
+	const struct security_policy_entry *second = policy.entries.at[1];
+
+	return arena_printf(
+		a, "%s %s", first->key ? first->key : "none", second->key ? second->key : "none");
+}
+
+static void keys_follow_their_secret_while_the_security_is_not_ready(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "type: JWT, " BOTH, "B: " NEW, "none " NEW },
+		{ "type: JWT, " BOTH, "A: c2hvcnQ=, B: " NEW, "none " NEW },
+		{ "type: JWT, " BOTH, "", "none none" },
+		{ "type: JWT, " BOTH MISTAKE, "A: " NEW ", B: " NEW, NEW " " NEW },
+		{ "type: JWT, securityConfig: [" REF(A) "]", "B: " NEW, "none none" },
+		{ "type: JWT, securityConfig: [" REF(B) "]" MISTAKE, "A: " NEW ", B: " NEW,
+			"none " NEW },
+		{ "type: JWT, sharedKey: {secret: env}", "A: " NEW ", B: " NEW, "none none" },
+		{ "type: basic, credentials: missing", "A: " NEW ", B: " NEW, "none none" },
+		{ "type: JTW, " BOTH, "B: " NEW, "none " NEW },
+		{ "type: JWT, " BOTH, NULL, OLD " " OLD },
+		{ "type: JWT, securityConfig: [" REF(B) "]", NULL, "none " OLD },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_string_equal(keys_after(*state, cases[i][0], cases[i][1]), cases[i][2]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -124,6 +190,7 @@ int main(void)
 		WITH_ARENA(an_unfit_key_is_refused_without_being_quoted),
 		WITH_ARENA(a_final_line_break_gets_a_warning),
 		WITH_ARENA(the_operators_namespace_has_no_shared_key),
+		WITH_ARENA(keys_follow_their_secret_while_the_security_is_not_ready),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -48,6 +48,21 @@ static void a_key_is_replaced_in_place_even_during_an_invalid_edit(void **state)
 	assert_string_equal(json_canonical(s->arena, served_template(s)), template);
 }
 
+static void a_withdrawn_key_leaves_the_copy_and_changes_no_setting(void **state)
+{
+	struct served *s = served_new(*state);
+
+	protect(s);
+	served_settle(s);
+	const char *stage = served_stage(s);
+
+	sharing_put_security(s, "login", "{'type':'jwt','entries':[{'sharedKey':'env/KEY'}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_false(copy_has(s, FIRST));
+	assert_string_equal(served_stage(s), stage);
+}
+
 static void a_members_key_is_packed_and_replaced(void **state)
 {
 	struct served *s = sharing_with_member(*state);
@@ -106,6 +121,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_key_is_replaced_in_place_even_during_an_invalid_edit),
+		WITH_ARENA(a_withdrawn_key_leaves_the_copy_and_changes_no_setting),
 		WITH_ARENA(a_members_key_is_packed_and_replaced),
 		WITH_ARENA(an_image_below_version_9_refuses_the_security),
 		WITH_ARENA(no_key_of_the_operators_namespace_is_used),
