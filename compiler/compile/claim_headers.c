@@ -13,13 +13,21 @@ struct trusted {
 	struct vec of_rules; /* those of the operations whose request headers a rule has changed */
 };
 
+static bool any_operation_is_changed(const struct model *m, const struct vec *operations)
+{
+	vec_foreach (const struct model_operation *, op, operations)
+		if (headers_are_changed_by_rule(m, op))
+			return true;
+	return false;
+}
+
 static bool any_rule_changes_headers(const struct vec *models)
 {
 	vec_foreach (const struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (const struct model_operation *, op, &p->operations)
-				if (headers_are_changed_by_rule(m, op))
-					return true;
+			if (any_operation_is_changed(m, &p->operations) ||
+				any_operation_is_changed(m, &p->hidden_operations))
+				return true;
 	return false;
 }
 
@@ -39,7 +47,9 @@ static void operation_collect(
 
 	if (!rules || rules->n_from_claims == 0)
 		return;
-	const struct vec keys = operation_backend_keys(m, op);
+	/* If the operation has no backend, as when it is mocked, the API's may have its handler. */
+	const struct model_operation of_api = { .production = m->production };
+	const struct vec keys = operation_backend_keys(m, op->production ? op : &of_api);
 
 	vec_foreach (const char *, key, &keys) {
 		struct trusted *t = map_get(backends, span_of(key));
@@ -114,9 +124,12 @@ void claim_headers_withhold(struct reader *whole, const struct vec *models)
 	if (!any_rule_changes_headers(models))
 		return;
 	vec_foreach (const struct model *, m, models)
-		vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_path *, p, &m->paths) {
 			vec_foreach (const struct model_operation *, op, &p->operations)
 				operation_collect(m, op, &backends);
+			vec_foreach (const struct model_operation *, op, &p->hidden_operations)
+				operation_collect(m, op, &backends);
+		}
 	vec_foreach (const struct model *, m, models)
 		model_withhold(whole, m, &backends);
 }

@@ -2,6 +2,7 @@
  *
  * A backend that gets a header from a claim on one operation may read it on any other. So the
  * gateway withholds that header from the backend's other operations, unless they set it, too.
+ * A hidden or mocked operation counts, because the backend still trusts the header.
  * APIs without request headers in rules keep their calls, even if their documents differ. */
 #ifndef COMPILER_COMPILE_CLAIM_HEADERS_H
 #define COMPILER_COMPILE_CLAIM_HEADERS_H

@@ -216,6 +216,32 @@ static void explain_shows_a_header_that_is_withheld(void **state)
 		explained(a, PATHS, arena_printf(a, format, "http://orders:81/"), "headers"), "");
 }
 
+static void a_header_stays_withheld_if_its_operation_is_not_forwarded(void **state)
+{
+	static const char format[] =
+		"backends: [url: 'http://orders/'], %s, headers: {request: {fromClaims: {X-User: sub}}}}]";
+	static const char mocked[] =
+		"/x: {get: {}}, /y: {get: {x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}}}";
+	static const char *const cases[][2] = {
+		{ PATHS, "operations: [{match: GET /y, hidden: true" },
+		{ PATHS, "operations: [{match: GET /y, hidden: true}, {match: GET /y" },
+		{ PATHS, "routes: [{path: /zz/*, hidden: true" },
+		{ PATHS, "routes: [{path: /zz/*, hidden: true, backends: [url: 'http://orders']" },
+		{ PATHS, "routes: [{path: /zz/*, respond: {status: 503}" },
+		{ PATHS, "operations: [{match: GET /y, respond: {status: 503}" },
+		{ mocked, "operations: [{match: GET /y" },
+	};
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *fields = arena_printf(a, format, cases[i][1]);
+
+		(void)compiled(a, cases[i][0], fields);
+		if (!strstr(explained(a, cases[i][0], fields, "headers"), "request.remove: X-User"))
+			fail_msg("the header is not withheld with %s", cases[i][1]);
+	}
+}
+
 static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
 {
 	static const char paths[] = "'/f/{p}': {get: {}}, /f/*: {get: {}}";
@@ -331,6 +357,7 @@ int main(void)
 		WITH_ARENA(the_headers_of_a_rule_are_merged_once_for_all_its_operations),
 		WITH_ARENA(explain_names_the_source_of_each_header),
 		WITH_ARENA(explain_shows_a_header_that_is_withheld),
+		WITH_ARENA(a_header_stays_withheld_if_its_operation_is_not_forwarded),
 		WITH_ARENA(a_wildcard_needs_the_request_headers_of_its_sibling),
 		WITH_ARENA(joined_operations_need_the_same_headers),
 		WITH_ARENA(the_extension_for_the_cache_is_a_source_of_the_field),
