@@ -162,6 +162,11 @@ static bool redirect_uses_parameter(const struct served_operation *s)
 	return s->op->redirect_template != NULL;
 }
 
+static bool cache_overlooks_key(const struct served_operation *s)
+{
+	return response_is_cached(s) && !s->op->secured && s->api->n_backend_keys > 0;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -198,6 +203,8 @@ static const struct known_fault faults[] = {
 		"one status in retryOn sends all calls to the other backends for five seconds" },
 	{ STAGE_VERSION_REDIRECTS, redirect_uses_parameter,
 		"a redirect has the names of parameters instead of their values" },
+	{ STAGE_VERSION_BACKEND_KEYS, cache_overlooks_key,
+		"the cache can share a response to an API key that only the backend checks" },
 };
 
 static bool contract_is_affected(

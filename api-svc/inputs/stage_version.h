@@ -28,6 +28,7 @@ enum {
 	STAGE_VERSION_EARLY_REFUSALS = 8, /* survives them beside a response cache */
 	STAGE_VERSION_ENDPOINT_PATHS = 8, /* finds the rivals of an operation's own endpoint */
 	STAGE_VERSION_CACHE_IN_PLACE = 9,
+	STAGE_VERSION_BACKEND_KEYS = 9,	  /* the cache knows keys that only the backend reads */
 	STAGE_VERSION_RETRIED_STATUS = 9, /* a status in retryOn concerns only its own call */
 	STAGE_VERSION_REDIRECTS = 9,	  /* fills parameters into the Location of `respond` */
 };

@@ -1,5 +1,6 @@
 #include "compiler/compile/compile.h"
 
+#include "compiler/compile/backend_keys.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/claim_headers.h"
 #include "compiler/compile/conflicts.h"
@@ -427,6 +428,7 @@ static struct contract *emit(struct compiler *k)
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
+		backend_keys_put(m, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);
 	}

@@ -194,3 +194,15 @@ void key_locations_choose(struct model *m)
 			else
 				op->key_locations.n = 0; /* each scheme has only its own location */
 }
+
+struct vec key_locations_declared(struct model *m)
+{
+	const struct key_schemes all = schemes_read(&m->reader);
+	struct vec declared = { 0 };
+
+	if (all.ranked.n > 1)
+		qsort(all.ranked.at, all.ranked.n, sizeof(void *), schemes_compare);
+	vec_foreach (struct key_scheme *, s, &all.ranked)
+		vec_add(m->reader.a, &declared, &s->declared);
+	return declared;
+}

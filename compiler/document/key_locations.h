@@ -12,4 +12,8 @@
  * access_apply. */
 void key_locations_choose(struct model *m);
 
+/* Returns all apiKey schemes (struct model_name *) of the document whose keys can reach a backend,
+ * in an order that does not depend on the document's. */
+struct vec key_locations_declared(struct model *m);
+
 #endif

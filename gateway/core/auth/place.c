@@ -174,3 +174,14 @@ struct span place_strip_all(
 			key_strip(a, &k, text, &rest);
 	return rest;
 }
+
+struct span query_without_credentials(struct arena *a, const struct contract *c,
+	const struct contract_api *api, struct span query)
+{
+	struct span rest = place_strip_all(a, c, KEY_IN_QUERY, query);
+
+	for (size_t i = 0; i < api->n_backend_keys; i++)
+		if (api->backend_keys[i].in == KEY_IN_QUERY)
+			rest = query_without(a, rest, api->backend_keys[i].name);
+	return rest;
+}

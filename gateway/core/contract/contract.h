@@ -506,6 +506,9 @@ struct contract_api {
 	const char *auth_scheme;
 	const char *token_cookie; /* further places of a token; NULL: none */
 	const char *token_query;
+	/* The document's API keys that only the backend reads. They are passed on unchanged. */
+	struct key_location *backend_keys;
+	size_t n_backend_keys;
 	struct contract_words forwarded; /* the Securities whose tokens the backend gets */
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */

@@ -214,6 +214,8 @@ static const struct row api_rows[] = {
 	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "tokenCookie", ROW_TEXT, ONE(token_cookie), .max = 128 },
 	{ "tokenQuery", ROW_TEXT, ONE(token_query), .max = 128 },
+	{ "backendKeys", ROW_OBJECT, LIST(backend_keys, n_backend_keys, CONTRACT_MAX_OPERATIONS),
+		.form = &key_location_form },
 	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "secondAuthorization", ROW_POINTER, ONE(second_authorization), .form = &authorization_form },

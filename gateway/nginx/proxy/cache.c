@@ -260,23 +260,32 @@ static bool answer_says(ngx_http_request_t *r, const char *directive)
 	return false;
 }
 
-/* The backend of an open operation gets the caller's credentials, and may act on them. */
+static bool header_is_backend_key(const struct contract_api *api, struct span name)
+{
+	for (size_t i = 0; i < api->n_backend_keys; i++)
+		if (api->backend_keys[i].in == KEY_IN_HEADER &&
+			header_name_is(name, api->backend_keys[i].name))
+			return true;
+	return false;
+}
+
+/* The backend of an open operation gets the caller's credentials, and may act on them. Any cookie
+ * counts, because a session's cookie is rarely declared. */
 static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const struct apim *m = apim_of(r);
+	const struct verdict *v = &ctx->verdict;
+	const struct span query = span_from(v->forward, span_before(v->forward, '?').n);
 
 	header_foreach (h, &r->headers_in.headers) {
-		const struct span value = span_of_ngx(&h->value);
+		const struct span name = span_of_ngx(&h->key);
 
-		if (header_is(h, "authorization") || header_is(h, ctx->verdict.api->auth_header) ||
-			header_name_is_api_key(span_of_ngx(&h->key), m))
-			return true;
-		if (header_is(h, "cookie") &&
-			place_strip_all(ctx->arena, m->contract, KEY_IN_COOKIE, value).at !=
-				value.at)
+		if (header_is(h, "authorization") || header_is(h, v->api->auth_header) ||
+			header_is(h, "cookie") || header_name_is_api_key(name, m) ||
+			header_is_backend_key(v->api, name))
 			return true;
 	}
-	return false;
+	return query_without_credentials(ctx->arena, m->contract, v->api, query).n != query.n;
 }
 
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */

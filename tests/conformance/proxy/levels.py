@@ -29,15 +29,15 @@ def policy(**parts):
     return {"apiPolicies": [{"name": "company"} | parts]}
 
 
-def serve(world, is_member, backend=None):
+def serve(world, is_member, backend=None, document=DOCUMENT):
     """Returns a gateway with one worker, and a function that replaces the API's further fields."""
     def conf(fields):
         return {"version": 9, "api": {"backends": backends(backend or world.backend), "errors": "problem", "rateLimits": []} | fields}
     if is_member:
         shared = SharedPod(world, GATEWAY_WORKERS="1")
-        shared.add("shop", DOCUMENT, conf({}))
-        return shared.gateway.start(), lambda **fields: shared.add("shop", DOCUMENT, conf(fields))
-    pod = Pod(world, DOCUMENT, conf({}), GATEWAY_WORKERS="1")
+        shared.add("shop", document, conf({}))
+        return shared.gateway.start(), lambda **fields: shared.add("shop", document, conf(fields))
+    pod = Pod(world, document, conf({}), GATEWAY_WORKERS="1")
     return pod.gateway.start(), lambda **fields: pod.edit(**conf(fields))
 
 
@@ -202,6 +202,29 @@ def the_response_cache_is_set_for_the_api_a_rule_or_by_a_policy(world, _, is_mem
     assert call(gateway, paths[0], method="POST").status == 200  # this operation has no cache, but changes the resource
     assert not call(gateway, paths[0]).getheader("Age")
     assert gateway.metric(r'gateway_response_cache_total\{[^}]*result="hit"\}') > 0
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_response_to_credentials_that_only_the_backend_checks_is_not_cached(world, _, is_member):
+    def is_stored(path, protocol, *options):
+        assert head_of(gateway, protocol, path, *options)[0] == 200
+        gateway.wait_until_idle()
+        return "Age" in head_of(gateway, protocol, path, *options)[1]
+
+    schemes = {place: {"type": "apiKey", "in": place, "name": "X-Key"} for place in ("header", "cookie", "query")}
+    gateway, edit = serve(world, is_member, document=DOCUMENT | {"components": {"securitySchemes": schemes}})
+    cached, all_open = {"responseCache": {"maxSeconds": 600}}, {"match": "*", "open": True}
+    credentials = [("", "-HAuthorization: Bearer a"), ("", "-Hx-key: a"), ("", "-HCookie: X-Key=a"), ("", "-HCookie: session=a"), ("&X-Key=a",)]
+    for protocol, fields in zip(PROTOCOLS, (policy(defaults=cached) | {"operations": [all_open]}, {"operations": [all_open | cached]}), strict=True):
+        edit(**fields)
+        for i, (query, *options) in enumerate(credentials):
+            assert not is_stored(f"{SAY}?h=Cache-Control:max-age=600&i={i}{query}", protocol, *options), (query, options)
+            assert is_stored(f"{SAY}?h=Cache-Control:s-maxage=600&i={i}{query}", protocol, *options), (query, options)
+        assert is_stored(SAY + "?h=Cache-Control:max-age=600", protocol, "-HX-Other: a")
+    assert received(gateway, "/open", {"X-Key": "a"})["x-key"] == "a"
+    edit(operations=[all_open], headers={"request": {"remove": ["Cookie"]}}, **cached)
+    assert is_stored(SAY + "?h=Cache-Control:max-age=600", "--http2", "-HCookie: session=a")
     return gateway
 
 

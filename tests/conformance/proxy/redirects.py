@@ -39,6 +39,15 @@ def a_redirect_gets_the_parameters_and_the_query(world, _, protocol):
 
 
 @pytest.mark.story
+def a_redirect_drops_a_key_that_only_the_backend_checks(world, _):
+    rules = [{"match": "*", "open": True, "respond": {"status": 308, "headers": {"Location": "/new"}}}]
+    gateway = serve(world, KEYS + "security: [keys: []]\npaths: {/old: {get: {}}}", api={"operations": rules})
+    for protocol in "--http1.1", "--http2":
+        assert head_of(gateway, protocol, "/a/old?key=secret&page=2")[1]["Location"] == "/new?page=2"
+    return gateway
+
+
+@pytest.mark.story
 def no_text_of_a_caller_changes_the_host_of_a_redirect(world, _):
     targets = ["/{*}", "{*}", "/{*}/evil.test", "{*}/evil.test", "/{*}\\evil.test", "?to={*}", "https://shop.test{*}", "https://shop.test/{*}", "//shop.test/{*}"]
     gateway = redirecting(world, {f"/{i}/*": to for i, to in enumerate(targets)}, encodedSlashes=True, mergeSlashes=True, rateLimits=[])

@@ -57,6 +57,8 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 		{ CACHE, "{'imageStageVersion':5}",
 			"settings a malformed request or TRACE can crash a worker;" },
 		{ CACHE, "{'imageStageVersion':8}", NO_FAULT },
+		{ CACHE "\ncomponents: {securitySchemes: {k: {type: apiKey, in: header, name: K}}}",
+			"{'imageStageVersion':8}", "only the backend checks" },
 		{ "",
 			"{'imageStageVersion':8,'operations':[{'match':'*','respond':" REDIRECT(
 				"/new") "}]}",
