@@ -103,7 +103,7 @@ const char *shared_key_refresh(
 {
 	const struct security_entry *e = entry_find(w->arena, s, name);
 	struct findings ignored;
-	struct span stored, key;
+	struct span stored, key = { 0 };
 
 	if (!e)
 		return NULL;
