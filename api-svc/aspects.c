@@ -54,6 +54,7 @@
 #include "api-svc/status/foreign_services.h"
 #include "api-svc/status/issuer_keys.h"
 #include "api-svc/status/old_gateway.h"
+#include "api-svc/status/pending_keys.h"
 #include "api-svc/status/policy_status.h"
 #include "api-svc/validate/configuration.h"
 #include "api-svc/validate/isolation.h"
@@ -106,6 +107,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .read = securities_read, .need = securities_need, .finish = securities_record },
 	{ OF_ALL, .check = expiry_check },
 	{ OF_API, .need = issuers_need, .check = issuers_check, .finish = issuers_record },
+	{ OF_API, .check = pending_keys_check },
 	{ OF_API, .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ OF_API, .need = membership_need, .finish = membership_finish },
 	{ OF_API, .need = deny_lists_need, .check = old_gateway_check, .finish = deny_lists_apply },

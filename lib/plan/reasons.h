@@ -17,7 +17,7 @@
 #define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
-#define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
+#define COND_KEYS_AVAILABLE "KeysAvailable"	      /* fetched keys and shared keys */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
@@ -88,6 +88,7 @@
 #define REASON_PRIVATE_KEY_IS_PUBLIC "PrivateKeyIsPublic"
 #define REASON_GATEWAY_UNREACHABLE "GatewayUnreachable"
 #define REASON_FETCH_FAILED "FetchFailed"
+#define REASON_SHARED_KEY_PENDING "SharedKeyPending"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
 #define REASON_KNOWN_FAULTS "KnownFaults"
 #define REASON_RUNTIME_UNKNOWN "RuntimeUnknown"

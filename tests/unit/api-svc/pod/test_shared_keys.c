@@ -77,6 +77,35 @@ static void a_members_key_is_packed_and_replaced(void **state)
 	sharing_assert_file(s, "team", "store_login.json", SECOND);
 }
 
+static void added_key_check(struct served *s, void (*settle)(struct served *s))
+{
+	protect(s);
+	settle(s);
+	served_spec(s, SHARING_TYPO);
+	settle(s);
+	served_says(s, "KeysAvailable", "absent");
+	sharing_put_security(s, "login",
+		"{'type':'jwt','entries':[{'sharedKey':'env/KEY','key':'" FIRST
+		"'},{'sharedKey':'env/NEXT','key':'" SECOND "'}]}");
+	settle(s);
+	served_says(s, "KeysAvailable",
+		"False SharedKeyPending: the gateway refuses tokens of the new shared key env/NEXT of Security \"login\"");
+	served_spec(s, "{'operations':[]}");
+	settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "KeysAvailable", "absent");
+}
+
+static void a_key_that_an_invalid_edit_holds_back_is_reported(void **state)
+{
+	added_key_check(served_new(*state), served_settle);
+}
+
+static void a_member_reports_a_key_that_is_held_back(void **state)
+{
+	added_key_check(sharing_with_member(*state), sharing_settle);
+}
+
 static void an_image_below_version_9_refuses_the_security(void **state)
 {
 	struct served *s = served_new(*state);
@@ -123,6 +152,8 @@ int main(void)
 		WITH_ARENA(a_key_is_replaced_in_place_even_during_an_invalid_edit),
 		WITH_ARENA(a_withdrawn_key_leaves_the_copy_and_changes_no_setting),
 		WITH_ARENA(a_members_key_is_packed_and_replaced),
+		WITH_ARENA(a_key_that_an_invalid_edit_holds_back_is_reported),
+		WITH_ARENA(a_member_reports_a_key_that_is_held_back),
 		WITH_ARENA(an_image_below_version_9_refuses_the_security),
 		WITH_ARENA(no_key_of_the_operators_namespace_is_used),
 	};
