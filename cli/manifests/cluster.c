@@ -7,7 +7,6 @@
 #include <time.h>
 
 #include "api-svc/inputs/definitions.h"
-#include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/reconcile.h"
 #include "lib/api/security.h"
@@ -254,17 +253,6 @@ struct cluster cluster_of_manifests(
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)
 {
 	api_inputs_read(plan_begin(c, api, api_needs)->world, ret);
-}
-
-const char *cluster_document_errors(
-	const struct cluster *c, struct ref api, const char **ret_freed_scopes)
-{
-	struct inputs in;
-
-	cluster_read_api(c, api, &in);
-	*ret_freed_scopes = in.freed_scopes;
-	return in.scan.diagnostics.errors > 0 ? diagnostics_errors(c->arena, &in.scan.diagnostics)
-					      : NULL;
 }
 
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)

@@ -38,11 +38,6 @@ const struct json *cluster_get(const struct cluster *c, struct ref ref);
 /* Reads the API's inputs as api-svc does. */
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret);
 
-/* Returns the errors in the API's documents and rules as api-svc reports them, or NULL.
- * *ret_freed_scopes is inputs.freed_scopes. */
-const char *cluster_document_errors(
-	const struct cluster *c, struct ref api, const char **ret_freed_scopes);
-
 /* Reconciles the API. ret->contract is NULL if it would not be rolled out. */
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret);
 

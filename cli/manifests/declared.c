@@ -1,9 +1,12 @@
 #include "cli/manifests/declared.h"
 
 #include "api-svc/image/build.h"
+#include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
+#include "api-svc/inputs/stage_version.h"
+#include "compiler/bundle.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/requirement.h"
 #include "lib/api/apipolicy.h"
@@ -194,6 +197,31 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 		json_add_str(a, missing, arena_printf(a, "RateLimiting %s", name));
 	}
 	to->policies = limits;
+}
+
+const char *declared_refusal(const struct cluster *c, struct ref api, const char **ret_freed_scopes)
+{
+	struct toolkit_diagnostics found = { 0 };
+	struct inputs in;
+
+	cluster_read_api(c, api, &in);
+	*ret_freed_scopes = in.freed_scopes;
+	if (in.scan.diagnostics.errors > 0)
+		return diagnostics_errors(c->arena, &in.scan.diagnostics);
+	if (!in.scanned)
+		return declared_error(&in);
+	/* Placeholders must not count towards the version that the image needs. */
+	const struct toolkit_inputs known = build_inputs(&in);
+
+	if (!in.api.shared_gateway && stage_version_of_image(&in, false) < known.stage_version) {
+		stage_version_refuse(&in, stage_need_of(c->arena, &known, &in.scan));
+		return ((const struct problem *)in.problems.at[in.problems.n - 1])->message;
+	}
+	struct toolkit_inputs declared = declared_inputs(c, &in);
+
+	declared_complete(&in, &declared, json_array(c->arena));
+	return toolkit_compile(c->arena, &declared, &found) ? NULL
+							    : diagnostics_errors(c->arena, &found);
 }
 
 bool declared_is_default(const struct cluster *c, const struct json *security)

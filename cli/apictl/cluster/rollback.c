@@ -8,6 +8,7 @@
 #include "cli/apictl/cluster/publish.h"
 #include "cli/apictl/cluster/view.h"
 #include "cli/apictl/cluster/wait.h"
+#include "cli/manifests/declared.h"
 #include "lib/api/api.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
@@ -196,7 +197,7 @@ static bool set_rollback(
 	return cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err);
 }
 
-/* The operator never sees a dry run, so this checks the documents and rules with its code.
+/* The operator never sees a dry run, so this compiles the earlier documents with its code.
  * *ret_freed lists the scopes that would come back unrestricted, or is NULL. */
 static bool rollback_preview(struct cli *cli, const struct json *api, const char *digest,
 	const char **ret_freed, struct err *err)
@@ -209,7 +210,7 @@ static bool rollback_preview(struct cli *cli, const struct json *api, const char
 	json_set_str(cli->arena, json_sub(cli->arena, edited, "spec"), "rollbackTo", digest);
 	view.api = edited;
 	const struct cluster cluster = view_cluster(&view);
-	const char *errors = cluster_document_errors(&cluster, ref_of(api), ret_freed);
+	const char *errors = declared_refusal(&cluster, ref_of(api), ret_freed);
 
 	if (view.has_failed) {
 		*err = view.err;

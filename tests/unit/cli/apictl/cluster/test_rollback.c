@@ -168,6 +168,60 @@ static void a_dry_run_finds_rules_that_do_not_fit(void **state UNUSED)
 	assert_error("would take calls");
 }
 
+static void a_dry_run_judges_routes_and_prefixes_as_the_operator_does(void **state UNUSED)
+{
+	static const struct {
+		const char *path; /* only in the earlier document */
+		const char *spec;
+		const char *error; /* NULL if the rollback is safe */
+	} cases[] = {
+		{ "/old", "{'routes':[{'path':'/old/*','open':true}]}",
+			"covers the documented path /old" },
+		{ "/old", "{'routes':[{'path':'/docs/*','open':true}]}", NULL },
+		{ "/*", "{'operations':[{'match':'/orders/*','scopes':['a']}]}",
+			"does not apply to the calls below it" },
+		{ "/old", "{'operations':[{'match':'/orders/*','scopes':['a']}]}", NULL },
+	};
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *error = cases[i / 2].error;
+
+		first_release(a, i % 2);
+		release(arena_printf(a, ORDERS ", \"%s\": {get: {}}", cases[i / 2].path), "{}");
+		release(ORDERS, cases[i / 2].spec);
+		assert_int_equal(
+			roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }),
+			!error);
+		if (error)
+			assert_error(error);
+		assert_int_equal(roll_back(), !error);
+		if (error)
+			assert_error(error);
+	}
+}
+
+static void a_dry_run_finds_an_image_that_predates_routes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *history = json_array(a);
+
+	first_release(a, false);
+	release(REFUND, "{'routes':[{'path':'/docs/*','open':true}]}");
+	json_foreach (entry, served_status(s, "history")) {
+		struct json *copy = json_dup(a, entry);
+
+		json_set_int(a, copy, "stageVersion", 8);
+		json_add(history, copy);
+	}
+	served_put(s, "API", "store",
+		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
+	assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+	assert_error("is not supported by the image");
+	assert_false(roll_back());
+	assert_error("is not supported by the image");
+}
+
 static void a_refused_second_step_keeps_the_first(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -306,6 +360,8 @@ int main(void)
 		cmocka_unit_test(no_rollback_takes_a_rule_of_access_from_some_of_its_operations),
 		cmocka_unit_test(a_rollback_names_the_scopes_that_it_brings_back_unrestricted),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
+		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
+		cmocka_unit_test(a_dry_run_finds_an_image_that_predates_routes),
 		cmocka_unit_test(a_refused_second_step_keeps_the_first),
 		cmocka_unit_test(a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image),
 		cmocka_unit_test(each_run_goes_further_back_and_the_first_undoes_a_refused_edit),
