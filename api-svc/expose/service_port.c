@@ -19,14 +19,18 @@ int64_t service_port_of(const struct inputs *in, const char *gateway)
 	return port > 0 && !service_port_is_taken(&in->conf, port) ? port : in->conf.https_port;
 }
 
+int64_t service_port_live(const struct inputs *in)
+{
+	json_foreach (port, json_path(inputs_own_child(in, KIND_SERVICE), "spec", "ports", NULL))
+		if (str_eq(json_get_str(port, "name"), "https"))
+			return json_get_int(port, "port", in->conf.https_port);
+	return service_port_of(in, in->api.shared_gateway);
+}
+
 /* During a move, the Service is unchanged until the new gateway serves the API. */
 int64_t service_port_in_use(const struct inputs *in)
 {
-	const struct json *service = inputs_own_child(in, KIND_SERVICE);
-
-	if (!str_eq(in->gateways.routed, in->api.shared_gateway))
-		json_foreach (port, json_path(service, "spec", "ports", NULL))
-			if (str_eq(json_get_str(port, "name"), "https"))
-				return json_get_int(port, "port", in->conf.https_port);
-	return service_port_of(in, in->api.shared_gateway);
+	return str_eq(in->gateways.routed, in->api.shared_gateway)
+		       ? service_port_of(in, in->api.shared_gateway)
+		       : service_port_live(in);
 }

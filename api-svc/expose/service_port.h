@@ -15,6 +15,9 @@ bool service_port_is_taken(const struct conf *c, int64_t port);
  * object's own pods if `gateway` is NULL. */
 int64_t service_port_of(const struct inputs *in, const char *gateway);
 
+/* Returns the port that the reconciled object's Service has now, or will get if it is missing. */
+int64_t service_port_live(const struct inputs *in);
+
 /* Returns the port at which routes and callers reach the reconciled object's Service. */
 int64_t service_port_in_use(const struct inputs *in);
 

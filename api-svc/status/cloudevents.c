@@ -43,10 +43,11 @@ static bool path_is_http_only(const struct contract *contract, const char *path)
 	return false;
 }
 
-static const char *service_origin(const struct inputs *in, const char *host, bool http)
+static const char *service_origin(
+	const struct inputs *in, const char *host, bool http, int64_t https_port)
 {
 	const bool ipv6 = strchr(host, ':') != NULL;
-	const int64_t port = http ? in->conf.http_port : service_port_in_use(in);
+	const int64_t port = http ? in->conf.http_port : https_port;
 
 	return arena_printf(in->arena, "%s://%s%s%s%s", http ? "http" : "https", ipv6 ? "[" : "",
 		host, ipv6 ? "]" : "",
@@ -92,7 +93,8 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
 				arena_printf(in->arena, "%s%s",
 					route ? route
 					      : service_origin(in, host,
-							path_is_http_only(contract, path)),
+							path_is_http_only(contract, path),
+							service_port_in_use(in)),
 					route_url_path(in->arena, path)));
 	}
 	return urls;
@@ -135,19 +137,57 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	json_set(a, data, "clusterUrls", list_urls(in, contract, cluster_host, NULL));
 }
 
-/* Sets status.urls. The former URLs are kept until an edit is rolled out. */
+/* Returns a member's former URLs with the present address and port of its SharedGateway. */
+static struct json *member_urls_update(const struct plan *p, const struct inputs *in,
+	const char *gateway, const struct json *former)
+{
+	struct arena *a = p->arena;
+	const char *endpoint = json_get_str(p->status, "endpoint");
+	const char *name = json_get_str(p->status, "certificateHost");
+	const char *host = name ? name : arena_dupn(a, endpoint, strcspn(endpoint, ","));
+	const char *http_port = arena_printf(a, ":%lld", (long long)in->conf.http_port);
+	/* Without a load balancer, callers use the member's Service, which may be outdated too. */
+	const bool is_outdated =
+		str_eq(plan_condition_get(p, COND_EXPOSED)->reason, REASON_CLUSTER_INTERNAL) &&
+		!plan_apply_find(p, KIND_SERVICE, in->name);
+	const int64_t port = is_outdated ? service_port_live(in) : service_port_of(in, gateway);
+	struct json *urls = json_array(a);
+
+	json_foreach (url, former) {
+		const char *authority = json_str(url) ? strstr(json_str(url), "://") : NULL;
+
+		if (!authority)
+			continue;
+		authority += strlen("://");
+		const size_t n = strcspn(authority, "/");
+		const bool is_http = str_ends(arena_dupn(a, authority, n), http_port);
+
+		json_add_str(a, urls,
+			arena_printf(
+				a, "%s%s", service_origin(in, host, is_http, port), authority + n));
+	}
+	return urls;
+}
+
+/* Sets status.urls. The former URLs are kept until an edit is rolled out, but a SharedGateway's
+ * Service can change in the meantime. */
 static void set_status_urls(
 	struct plan *p, const struct inputs *in, const struct contract *contract)
 {
 	const struct json *urls = json_path(p->world->root, "status", "urls", NULL);
+	const char *gateway = json_get_str(p->status, STATUS_SHARED_GATEWAY);
 
+	if (!condition_is_true(p, COND_EXPOSED))
+		return;
 	if (condition_is_true(p, COND_BUILT) && condition_is_true(p, COND_PROGRAMMED)) {
 		struct json *data = json_object(p->arena);
 
 		add_addresses(data, p, in, contract);
 		urls = json_get(data, "urls");
+	} else if (gateway && !routes_are_wanted(in)) {
+		urls = member_urls_update(p, in, gateway, urls);
 	}
-	if (condition_is_true(p, COND_EXPOSED) && json_len(urls) > 0)
+	if (json_len(urls) > 0)
 		json_set(p->arena, p->status, "urls", json_dup(p->arena, urls));
 }
 

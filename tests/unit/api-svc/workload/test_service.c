@@ -170,6 +170,42 @@ static void members_follow_the_service_of_their_gateway(void **state UNUSED)
 	served_says(s, "Accepted", "spec.service.port: cannot be set for a member");
 }
 
+static void the_urls_of_an_invalid_member_follow_its_gateway(void **state UNUSED)
+{
+	static const char *const edits[] = {
+		"{'routes':[{'path':'/admin'}]}",
+		"{'basePath':'/new','definition':{'configmapName':'missing'}}",
+		"{'service':{'port':8443}}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = in_default_mode(sharing_with_member(a));
+
+		sharing_settle(s);
+		address_assign(s, "team");
+		sharing_settle(s);
+		served_spec(s, edits[i]);
+		sharing_settle(s);
+		served_says(s, "Ready", "False");
+		assert_string_equal(first_url(s), "https://192.0.2.1:9095/v1");
+
+		served_put(s, "SharedGateway", "team", "'spec':{'service':{'port':443}}");
+		sharing_settle(s);
+		assert_string_equal(first_url(s), "https://192.0.2.1/v1");
+		served_put(s, "Service", "team",
+			"'status':{'loadBalancer':{'ingress':[{'ip':'2001:db8::1'}]}}");
+		sharing_settle(s);
+		assert_string_equal(first_url(s), "https://[2001:db8::1]/v1");
+
+		/* The member's own Service keeps its port until the member is valid. */
+		served_put(s, "SharedGateway", "team", "'spec':{" INTERNAL "}");
+		sharing_settle(s);
+		served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"port\":9095");
+		assert_string_equal(first_url(s), "https://store.shop.svc:9095/v1");
+	}
+}
+
 static void a_route_keeps_the_port_of_the_service_until_a_move_switches_it(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -198,6 +234,7 @@ int main(void)
 		cmocka_unit_test(urls_follow_the_port_and_the_pods_are_unchanged),
 		cmocka_unit_test(routes_call_the_port_of_the_service),
 		cmocka_unit_test(members_follow_the_service_of_their_gateway),
+		cmocka_unit_test(the_urls_of_an_invalid_member_follow_its_gateway),
 		cmocka_unit_test(a_route_keeps_the_port_of_the_service_until_a_move_switches_it),
 	};
 
