@@ -250,6 +250,22 @@ static void add_membership(struct arena *a, struct table *t, const struct json *
 	}
 }
 
+/* Adds the port of a SharedGateway, which has no URLs, if the user may read its Service. */
+static void add_port(struct cli *cli, struct table *t, const struct json *gateway)
+{
+	const struct json *service = NULL;
+	struct err ignored;
+
+	if (!publish_get(cli, KIND_SERVICE, ref_of(gateway).name, &service, &ignored))
+		return;
+	json_foreach (port, json_path(service, "spec", "ports", NULL))
+		if (str_eq(json_get_str(port, "name"), "https")) {
+			table_add(cli->arena, t, "port");
+			table_add(cli->arena, t, "");
+			table_add(cli->arena, t, json_text(cli->arena, json_get(port, "port")));
+		}
+}
+
 static void add_conditions(struct cli *cli, struct table *t, const struct json *api)
 {
 	const struct json *status = json_get(api, "status");
@@ -268,6 +284,8 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 	add_row(cli, t, "deployed", api_condition(api, COND_PROGRAMMED), NULL);
 	add_row(cli, t, "reachable", api_condition(api, COND_EXPOSED),
 		json_get_str(status, "endpoint"));
+	if (ref_of(api).kind == KIND_SHARED_GATEWAY)
+		add_port(cli, t, api);
 	json_foreach (url, json_get(status, "urls")) {
 		table_add(cli->arena, t, "url");
 		table_add(cli->arena, t, "");

@@ -67,6 +67,11 @@ static void status_and_wait_accept_a_shared_gateway(void **state)
 		"member      no    new: it is refused or not built yet; see its own status\n"
 		"member      yes   old: its last change is refused: no room\n"
 		"member      no    twin: the path is taken\n");
+	memory_put(&f->memory,
+		"{'kind':'Service','metadata':{'namespace':'shop','name':'common'},"
+		"'spec':{'ports':[{'name':'http','port':9090},{'name':'https','port':8443}]}}");
+	assert_true(run(f, status_run, &args));
+	assert_non_null(strstr(f->output, "192.0.2.7\nport              8443\n"));
 	assert_false(run(f, status_run, &(struct args){ .name = "common" }));
 	assert_true(str_ends(f->err.msg, "see apictl status sharedgateway/common -n shop"));
 
