@@ -29,7 +29,8 @@ def alone_until_its_end(gateway):
 
 def signal_all(gateway, number):
     for pid in processes(gateway):
-        os.kill(pid, number)
+        with contextlib.suppress(ProcessLookupError):  # the cache's loader ends by itself
+            os.kill(pid, number)
 
 
 @pytest.mark.story
@@ -130,16 +131,14 @@ def an_owner_that_is_away_costs_nobody_his_answer(world, _):  # full (wide): it 
     text = contract(world, {}, []).replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 30')
     r = Replicas(world, 3, text)
     frozen = r.all[2]
-    for pid in processes(frozen):
-        os.kill(pid, signal.SIGSTOP)
+    signal_all(frozen, signal.SIGSTOP)
     passed_by = {}
     try:
         for i in range(12):  # of some of these counters it is the owner
             address = f"203.0.113.{i}"
             passed_by[address] = sum(passed(g, PATH, 40, X_Forwarded_For=address)[0] for g in r.all[:2])
     finally:
-        for pid in processes(frozen):
-            os.kill(pid, signal.SIGCONT)
+        signal_all(frozen, signal.SIGCONT)
     assert all(20 <= n <= 30 for n in passed_by.values()), passed_by
     r.meet()
     for address, n in passed_by.items():

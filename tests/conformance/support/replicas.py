@@ -70,7 +70,7 @@ def assert_limit(r, gateways, count, **more):
 
 def processes(gateway):
     master = (gateway.folder / "run/nginx.pid").read_text().strip()
-    return [gateway.process.pid, int(master), *map(int, gateway.workers())]
+    return [gateway.process.pid, int(master), *map(int, gateway.nginx_children())]
 
 
 class Clients:
