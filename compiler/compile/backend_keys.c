@@ -6,12 +6,11 @@
 #include "gateway/core/http/location.h"
 #include "lib/base/arena.h"
 
-/* Cookies need no list, because the cache treats each one as a credential. */
 static bool operation_needs_keys(const struct contract_operation *op, enum key_place in)
 {
 	if (op->fixed_response)
 		return in == KEY_IN_QUERY && location_of_redirect(op->fixed_response);
-	return in != KEY_IN_COOKIE && op->traffic->cache_s > 0;
+	return op->traffic->cache_s > 0;
 }
 
 static bool model_needs_keys(const struct model *m, enum key_place in)

@@ -419,7 +419,7 @@ static void forward(struct decision *d)
 	if (v->operation->fixed_response) {
 		example_answer(v->operation->fixed_response, v);
 		location_complete(d->a, &d->route,
-			query_without_credentials(d->a, c, v->api, d->target.query), v);
+			place_strip_declared(d->a, c, v->api, KEY_IN_QUERY, d->target.query), v);
 		return;
 	}
 	if (v->operation->n_examples > 0) {

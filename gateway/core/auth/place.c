@@ -175,13 +175,13 @@ struct span place_strip_all(
 	return rest;
 }
 
-struct span query_without_credentials(struct arena *a, const struct contract *c,
-	const struct contract_api *api, struct span query)
+struct span place_strip_declared(struct arena *a, const struct contract *c,
+	const struct contract_api *api, enum key_place in, struct span text)
 {
-	struct span rest = place_strip_all(a, c, KEY_IN_QUERY, query);
+	struct span rest = place_strip_all(a, c, in, text);
 
 	for (size_t i = 0; i < api->n_backend_keys; i++)
-		if (api->backend_keys[i].in == KEY_IN_QUERY)
-			rest = query_without(a, rest, api->backend_keys[i].name);
+		if (api->backend_keys[i].in == in)
+			key_strip(a, &api->backend_keys[i], text, &rest);
 	return rest;
 }

@@ -47,9 +47,9 @@ struct span place_strip(struct arena *a, const struct contract *c, const struct 
 struct span place_strip_all(
 	struct arena *a, const struct contract *c, enum key_place in, struct span text);
 
-/* Works like place_strip_all for a query, but also removes the keys that only the API's backend
+/* Works like place_strip_all, but also removes the keys that only the API's backend
  * reads. */
-struct span query_without_credentials(struct arena *a, const struct contract *c,
-	const struct contract_api *api, struct span query);
+struct span place_strip_declared(struct arena *a, const struct contract *c,
+	const struct contract_api *api, enum key_place in, struct span text);
 
 #endif

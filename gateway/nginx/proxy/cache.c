@@ -269,8 +269,14 @@ static bool header_is_backend_key(const struct contract_api *api, struct span na
 	return false;
 }
 
-/* The backend of an open operation gets the caller's credentials, and may act on them. Any cookie
- * counts, because a session's cookie is rarely declared. */
+static bool place_has_credentials(const struct ctx *ctx, enum key_place in, struct span text)
+{
+	const struct contract *c = apim_of(ctx->request)->contract;
+
+	return place_strip_declared(ctx->arena, c, ctx->verdict.api, in, text).n != text.n;
+}
+
+/* The backend of an open operation gets the caller's credentials, and may act on them. */
 static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const struct apim *m = apim_of(r);
@@ -281,11 +287,13 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 		const struct span name = span_of_ngx(&h->key);
 
 		if (header_is(h, "authorization") || header_is(h, v->api->auth_header) ||
-			header_is(h, "cookie") || header_name_is_api_key(name, m) ||
-			header_is_backend_key(v->api, name))
+			header_name_is_api_key(name, m) || header_is_backend_key(v->api, name))
+			return true;
+		if (header_is(h, "cookie") &&
+			place_has_credentials(ctx, KEY_IN_COOKIE, span_of_ngx(&h->value)))
 			return true;
 	}
-	return query_without_credentials(ctx->arena, m->contract, v->api, query).n != query.n;
+	return place_has_credentials(ctx, KEY_IN_QUERY, query);
 }
 
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */

@@ -323,7 +323,7 @@ def every_name_in_every_vary_line_counts(world, _):
     gateway = keeping(world)
 
     def varied(lines):
-        return say(body="{n}", h=["Cache-Control:public,max-age=100"] + ["Vary:" + line for line in lines])
+        return say(body="{n}", h=["Cache-Control:max-age=100"] + ["Vary:" + line for line in lines])
     for lines in (["Cookie", "Origin"], ["Origin", "Cookie"], ["Origin,\tCookie"], ["Cookie", ""]):
         assert is_kept(gateway, varied(lines), Cookie="user=ann") != is_kept(gateway, varied(lines), Cookie="user=bob"), lines
     for lines in (["Origin, *"], ["*", "Origin"], ["*, *"], ["X-" + "a" * 100, "X-" + "b" * 100]):

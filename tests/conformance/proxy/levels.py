@@ -215,16 +215,16 @@ def a_response_to_credentials_that_only_the_backend_checks_is_not_cached(world, 
     schemes = {place: {"type": "apiKey", "in": place, "name": "X-Key"} for place in ("header", "cookie", "query")}
     gateway, edit = serve(world, is_member, document=DOCUMENT | {"components": {"securitySchemes": schemes}})
     cached, all_open = {"responseCache": {"maxSeconds": 600}}, {"match": "*", "open": True}
-    credentials = [("", "-HAuthorization: Bearer a"), ("", "-Hx-key: a"), ("", "-HCookie: X-Key=a"), ("", "-HCookie: session=a"), ("&X-Key=a",)]
+    credentials = [("", "-HAuthorization: Bearer a"), ("", "-Hx-key: a"), ("", "-HCookie: X-Key=a"), ("&X-Key=a",)]
     for protocol, fields in zip(PROTOCOLS, (policy(defaults=cached) | {"operations": [all_open]}, {"operations": [all_open | cached]}), strict=True):
         edit(**fields)
         for i, (query, *options) in enumerate(credentials):
             assert not is_stored(f"{SAY}?h=Cache-Control:max-age=600&i={i}{query}", protocol, *options), (query, options)
             assert is_stored(f"{SAY}?h=Cache-Control:s-maxage=600&i={i}{query}", protocol, *options), (query, options)
-        assert is_stored(SAY + "?h=Cache-Control:max-age=600", protocol, "-HX-Other: a")
+        assert is_stored(SAY + "?h=Cache-Control:max-age=600", protocol, "-HX-Other: a", "-HCookie: theme=dark")
     assert received(gateway, "/open", {"X-Key": "a"})["x-key"] == "a"
     edit(operations=[all_open], headers={"request": {"remove": ["Cookie"]}}, **cached)
-    assert is_stored(SAY + "?h=Cache-Control:max-age=600", "--http2", "-HCookie: session=a")
+    assert is_stored(SAY + "?h=Cache-Control:max-age=600", "--http2", "-HCookie: X-Key=a")
     return gateway
 
 
