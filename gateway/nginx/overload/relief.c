@@ -33,6 +33,8 @@ enum {
 	/* A turn of the event loop has 32 events, and each may fill the buffer of a response. */
 	MAX_TURN_BYTES = 32 * 40 * 1024,
 	UNMEASURED_BYTES = 1536 * 1024, /* the kernel's own memory, such as page tables */
+
+	BLOCKED_NOT_COUNTED = INT32_MAX, /* any call of that worker may be blocked */
 };
 
 static ngx_event_t timer;
@@ -96,12 +98,19 @@ static void memory_reclaim(bool is_tight)
 	/* Whether memory use has risen by more than 1/32 of the limit from its low since the last
 	 * trim. */
 	const bool has_grown = most_free - headroom.free > headroom.limit / 32;
+	const bool is_due =
+		ngx_current_msec - reclaimed_at_ms >= interval_ms || (is_tight && has_grown);
 
 	most_free = ngx_max(most_free, headroom.free);
-	if (ngx_current_msec - reclaimed_at_ms < interval_ms && !(is_tight && has_grown))
+	/* While memory is plentiful, checks are too rare to keep a count current. Another worker
+	 * would trust an old one, and end its own calls although ours are the cause. */
+	if (!is_tight)
+		own_load->n_blocked = BLOCKED_NOT_COUNTED;
+	else if (is_due || own_load->n_blocked == BLOCKED_NOT_COUNTED)
+		own_load->n_blocked = blocked_calls_count();
+	if (!is_due)
 		return;
 	reclaimed_at_ms = ngx_current_msec;
-	own_load->n_blocked = blocked_calls_count();
 	if (buffers_release(is_tight ? 0 : interval_ms) || is_tight)
 		heap_trim();
 }
