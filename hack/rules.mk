@@ -54,6 +54,10 @@ $B/go-vet.log:
 	@$(call linter,$(call files,builder-svc/assemble hack/go-check.sh deploy/go-build.sh)) hack/go-check.sh lint
 $B/site.log: | build/tools/mkdocs
 	@$(call linter,$(call files,mkdocs.yml docs hack/site deploy/local/counterparts.sh)) $(BUILD_SITE)
+# make test has already run these tests, so the sanitizers can find something new only in other code or data.
+.PHONY: $B/sanitize.log
+$B/sanitize.log:
+	@$(call linter,$(SOURCES) $(call files,Makefile '*.mk' proto tests/data tests/golden tests/released)) env -u MAKEFLAGS make -j$$(nproc) sanitize
 
 $B/layers.log: hack/layers.awk $(SOURCES)
 	@hack/check.sh $@ awk -f hack/listed.awk -f $< -v list=$(call listed,$(SOURCES))
@@ -68,7 +72,7 @@ $B/messages.log: hack/messages.py $(SOURCES) docs/reference/messages/conditions.
 $B/reference.log: hack/reference.py $(SOURCES) $(call files,docs/reference)
 	@hack/check.sh $@ $<
 
-.PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell
+.PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell check-sanitized
 check-headers: $B/headers.log
 check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
@@ -80,5 +84,6 @@ check-tidy: $B/clang-tidy.log
 check-javascript: $B/eslint.log
 check-python: $B/ruff.log $B/mypy.log
 check-shell: $B/shellcheck.log
-check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell:
+check-sanitized: $B/sanitize.log
+check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell check-sanitized:
 	$(Q)$(count)

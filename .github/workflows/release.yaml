@@ -13,7 +13,7 @@ jobs:
   packages:
     uses: ./.github/workflows/make.yaml
     with:
-      targets: '["test FULL=upgrade", "test FULL=helm", "test FULL=images", "test FULL=arm64"]'
+      targets: '["test FULL=integration", "test FULL=upgrade", "test FULL=helm", "test FULL=images", "test FULL=arm64"]'
   release:
     needs: [test, quickstart, packages]
     permissions:

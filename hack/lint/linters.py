@@ -68,7 +68,7 @@ def each_folder(request: Request) -> Iterator[Check]:
 
 
 def whole(request: Request) -> Iterator[Check]:
-    """The arguments are the command, which finds its files itself. One of these files pins the program's version."""
+    """The arguments are the command, which finds its files itself. Its program's version is not compared."""
     yield Check("all", request.arguments, list(request.files), has_version=False)
 
 
@@ -82,4 +82,5 @@ LINTERS: dict[str, Callable[[Request], Iterator[Check]]] = {
     "mypy": each_folder,  # scripts of different folders have the same names
     "go-vet": whole,
     "site": whole,
+    "sanitize": whole,
 }

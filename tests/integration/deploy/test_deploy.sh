@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_deploy.sh: the three folders that a user applies, against a real API server.
-# full (wide): the scenarios install the same manifests
+# full (integration): the scenarios install the same manifests
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_packages.sh: the Helm chart and the kustomizations against a real API server. tests/e2e/install/66-packages.sh runs what they install.
-# full (wide): it needs Helm
+# full (integration): it needs Helm
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_quotas.sh: the store of quotas, with the logins that api-svc gives to gateways and the requests that they send.
-# full (wide): conformance tests cover stored quotas
+# full (integration): conformance tests cover stored quotas
 # shellcheck disable=SC2317,SC2016 # tests are called by name; subjects begin with $
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_small_services.sh: security-svc, ratelimit-svc and endpoint-svc with the watcher, against a real API server and bus: what
 # a person does to their objects, and what becomes of them. APICTL names an apictl beside which the services stand.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (integration): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_subscribers.sh: bus-access with the rights of its manifest, a real API server and a real bus; apictl events; examples/events.
 # STATIC_APICTL names the apictl of make dist, which has another version of cnats.
-# full (wide): it needs the clients of three languages
+# full (integration): it needs the clients of three languages
 # shellcheck disable=SC2317,SC2016,SC2030,SC2031 # tests are called by name, each in a subshell; subjects begin with $
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

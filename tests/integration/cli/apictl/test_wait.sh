@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_wait.sh: apictl wait, --wait, --dry-run and -o json with the real services. A stopped process is an operator that is late.
 # The test plays the Deployment controller and the garbage collector.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (integration): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
