@@ -188,8 +188,12 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
     person.picture("authentication")
     person.click("Get a key", "button")
     person.see("Get a key for Parcels v2", "h2")
-    chosen = person.driver.execute_script("return [...document.querySelectorAll('dialog select')].map(select => select.selectedOptions[0].text)")
-    assert chosen[0] == APPLICATION and chosen[-1].startswith("Business"), chosen
+    # Each application keeps its plan, also if the person chooses it later.
+    for options in ([], ["Another", "Free", APPLICATION]):
+        for option in options:
+            person.click(option, "dialog//option")
+        chosen = person.driver.execute_script("return [...document.querySelectorAll('dialog select')].map(select => select.selectedOptions[0].text)")
+        assert chosen[0] == APPLICATION and chosen[-1].startswith("Business"), chosen
     person.submit_key_form()
     command = person.copy("dialog//section[@aria-label='Command']")
     assert "/parcels/v2/" in command

@@ -32,18 +32,19 @@ function chosenSubscription(id, subscriptions) {
 	return subscriptions.find(({applicationId}) => applicationId === chosen) ?? subscriptions.find(({status}) => status === 'UNBLOCKED') ?? subscriptions[0]
 }
 
-// Returns the caller's subscription to the API that this one succeeds, or else to its newest earlier version.
-async function formerSubscription(api) {
+// Returns {suggested, all}: the caller's subscriptions to the APIs that this one succeeds, and then to its earlier versions.
+async function formerSubscriptions(api) {
 	const earlier = api.versions.filter(version => newestFirst(version, api) > 0).sort(newestFirst).map(({id}) => id)
 	const ids = [...new Set([...api.predecessors, ...earlier])].slice(0, MAX_PREDECESSORS)
-	const found = await Promise.all(ids.map(async id => chosenSubscription(id, await subscriptionsTo(id).catch(() => []))))
-	return found.find(Boolean)
+	const lists = await Promise.all(ids.map(id => subscriptionsTo(id).catch(() => [])))
+	return {suggested: ids.map((id, i) => chosenSubscription(id, lists[i])).find(Boolean), all: lists.flat()}
 }
 
 // ---- the dialog ----
 
 // Returns {view, application(), request()}. application() creates the application if a new one is chosen, and returns its id.
-function subscriptionFields(api, who, own, subscriptions, suggested) {
+function subscriptionFields(api, who, own, subscriptions, former) {
+	const suggested = chosenSubscription(api.id, subscriptions) ?? former.suggested
 	const subscribed = new Set(subscriptions.map(subscription => subscription.applicationId))
 	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
 	const owner = ownerFields(who)
@@ -53,8 +54,12 @@ function subscriptionFields(api, who, own, subscriptions, suggested) {
 	const reason = reasonField('What do you need it for? The publisher reads this.')
 	const optionOf = ({applicationId, name, owner}) => [applicationId, groupOf(owner) ? `${name} (${ownerText(owner)})` : name]
 	const options = isOpen(api) ? [...own.map(optionOf), ['', 'A new one']] : own.filter(({applicationId}) => subscribed.has(applicationId)).map(optionOf)
-	const choice = select({}, options, suggested?.applicationId)
+	const choice = select({onchange: suggestPlan}, options, suggested?.applicationId)
 	const choosing = el('label', {hidden: !own.length}, 'Application', choice)
+	function suggestPlan() {
+		const name = former.all.find(({applicationId}) => applicationId === choice.value)?.throttlingPolicy
+		if (planNamed(api.plans, name)) plan.value = name
+	}
 	function showFields() {
 		for (const label of naming) label.hidden = label.lastChild.disabled = choice.value !== ''
 		planning.hidden = api.plans.length < 2 || subscribed.has(choice.value)
@@ -92,8 +97,8 @@ function existingKeyView(application, kind, createAnother) {
 // operation is the one that is being read, if any. wanted is 'apiKey' or 'token', if the console needs that kind.
 async function openDialog(context, {operation, wanted}, again) {
 	const {api, credentials} = context
-	const [who, own, subscriptions] = await Promise.all([person(), getAll(store('/applications?')), subscriptionsTo(api.id)])
-	const fields = subscriptionFields(api, who, own, subscriptions, chosenSubscription(api.id, subscriptions) ?? await formerSubscription(api))
+	const [who, own, subscriptions, former] = await Promise.all([person(), getAll(store('/applications?')), subscriptionsTo(api.id), formerSubscriptions(api)])
+	const fields = subscriptionFields(api, who, own, subscriptions, former)
 	const needed = wanted ?? (operation && chosenWay({api, credentials: {chosenKind: credentials.chosenKind}}, operation.enforced)[0])
 	const kind = kindField(kindsFor(api), needed === 'token' && api.takesPortalTokens ? 'secret' : undefined)
 	async function create(id) {
