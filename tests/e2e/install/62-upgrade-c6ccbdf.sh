@@ -30,7 +30,7 @@ release_prepare operator portal toolkit gateway
 now "release $release is installed" operator_install "$old" "$TMP/images.env"
 backend
 no_limits
-resource Security issued '{type: apiKey}'
+k apply -f - >/dev/null <<<'{"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "issued"}, "spec": {"type": "apiKey"}}'
 for name in "${apis[@]}"; do document "$name" /products /former | give "$name-swagger"; done
 api kept '{"security": ["issued"], "mergeSlashes": true, "retries": 1, "retryOn": [503], "circuitBreaker": {"failurePercent": 90},
 	"backends": [{"url": "http://products"}, {"url": "http://products.'"$NS"'.svc"}], "sessionAffinity": {"cookie": "route"},
