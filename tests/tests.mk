@@ -23,7 +23,7 @@ $B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/hac
 $B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/eslint build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
+build/tools/moto build/tools/jsonwebtoken build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/eslint build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/hack/test_rules.sh.log: | build/tools/eslint
@@ -108,7 +108,7 @@ e2e: $B/tests/e2e/load $B/bin/apictl ## the scenarios on the running cluster (E2
 
 # ---- conformance: a real gateway on free ports, byte by byte; make conformance CASES=pattern ----
 .PHONY: conformance
-conformance: gateway $B/bin/toolkit | $(if $(filter every-change,$(PART)),,build/tools/opa) $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) $(if $(findstring oauth2_proxy,$(CASES)),build/tools/oauth2-proxy) ## what clients of a gateway see, raw sockets and signals included (CASES=text: only matching tests)
+conformance: gateway $B/bin/toolkit | $(if $(filter every-change,$(PART)),,build/tools/opa build/tools/jsonwebtoken) $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) $(if $(findstring oauth2_proxy,$(CASES)),build/tools/oauth2-proxy) ## what clients of a gateway see, raw sockets and signals included (CASES=text: only matching tests)
 	$(Q)tests/conformance/run.sh $B '$(CASES)' $(PART:%=--part=%)
 
 # ---- simulation: the operator in one process, on a cluster and a bus in memory; SEED=n make sim tells one line by line ----
