@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "compiler/diff/message.h"
+#include "compiler/openapi/template.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -18,24 +19,11 @@ static struct span segment_take(const char **template)
 	return segment;
 }
 
-/* Returns whether two segments with parameters can match the same text. Parameters match anything,
- * so only the literal prefixes and suffixes have to agree. */
-static bool patterns_overlap(struct span x, struct span y)
-{
-	for (size_t i = 0; x.at[i] != '{' && y.at[i] != '{'; i++)
-		if (x.at[i] != y.at[i])
-			return false;
-	for (size_t i = 1; x.at[x.n - i] != '}' && y.at[y.n - i] != '}'; i++)
-		if (x.at[x.n - i] != y.at[y.n - i])
-			return false;
-	return true;
-}
-
 static bool segments_overlap(struct span x, struct span y)
 {
 	if (!segment_has_parameter(y))
 		return segment_matches(x, y);
-	return segment_has_parameter(x) ? patterns_overlap(x, y) : segment_matches(y, x);
+	return segment_has_parameter(x) ? segment_patterns_overlap(x, y) : segment_matches(y, x);
 }
 
 /* Returns a negative number if the gateway tries x before y. */

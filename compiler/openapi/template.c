@@ -20,11 +20,8 @@ static bool segment_covers(struct span wide, struct span narrow)
 					     : segment_matches(wide, narrow);
 }
 
-/* Two segments with parameters overlap unless their first or last characters differ. */
-static bool segments_overlap(struct span x, struct span y)
+bool segment_patterns_overlap(struct span x, struct span y)
 {
-	if (!segment_has_parameter(x) || !segment_has_parameter(y))
-		return segment_covers(x, y) || segment_covers(y, x);
 	for (size_t i = 0; x.at[i] != '{' && y.at[i] != '{'; i++)
 		if (x.at[i] != y.at[i])
 			return false;
@@ -32,6 +29,13 @@ static bool segments_overlap(struct span x, struct span y)
 		if (x.at[x.n - i] != y.at[y.n - i])
 			return false;
 	return true;
+}
+
+static bool segments_overlap(struct span x, struct span y)
+{
+	if (!segment_has_parameter(x) || !segment_has_parameter(y))
+		return segment_covers(x, y) || segment_covers(y, x);
+	return segment_patterns_overlap(x, y);
 }
 
 bool templates_overlap(const char *x, const char *y)

@@ -4,6 +4,10 @@
 
 #include "compiler/openapi/model.h"
 
+/* Returns whether two segments with parameters can match the same text. Parameters match anything,
+ * so only the literal prefixes and suffixes have to agree. */
+bool segment_patterns_overlap(struct span x, struct span y);
+
 /* Returns whether some path matches both templates. */
 bool templates_overlap(const char *x, const char *y);
 
