@@ -147,7 +147,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting,
 	  .remainder = authorization_remainder, .merge_policies = precedence_merge_services,
 	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization,
-	  .not_in_rule = "the service is told the operation, and can decide by it" },
+	  .not_in_rule = "the service receives the operation's name, and can base its decision on it" },
 	{ "x-apim-source-ranges", ROOT | OPERATION | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges,
 	  .in_rules_since = 8, .merge_policies = precedence_merge_at_root, .find_lost_guard = guards_find_lost_range,
 	  .describe = describe_both_levels, .compare = diff_source_ranges, .compare_operations = diff_operation_ranges,

@@ -112,7 +112,7 @@ struct field_check {
 	enum toolkit_severity severity;
 };
 
-/* Returns where a setting of the gateway works, or NULL if the key is none. */
+/* Returns advice on where a setting of the gateway works, or NULL if the key names no setting. */
 static const char *setting_remedy(const struct field_check *c, const char *key)
 {
 	struct model m = { .reader = *c->r };
