@@ -1,9 +1,11 @@
 #include "compiler/compile/compile.h"
 
-#include "compiler/compile/backend_keys.h"
+#include "compiler/compile/advice/unmet_guards.h"
+#include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/claim_headers.h"
 #include "compiler/compile/conflicts.h"
+#include "compiler/compile/declared_keys.h"
 #include "compiler/compile/forward_token.h"
 #include "compiler/compile/issuer.h"
 #include "compiler/compile/limit.h"
@@ -11,8 +13,6 @@
 #include "compiler/compile/scripts.h"
 #include "compiler/compile/shared_values.h"
 #include "compiler/compile/trust.h"
-#include "compiler/compile/unmet_guards.h"
-#include "compiler/compile/widened_access.h"
 #include "compiler/document/openapi.h"
 #include "compiler/lint/head.h"
 #include "compiler/mcp/tools.h"
@@ -428,7 +428,7 @@ static struct contract *emit(struct compiler *k)
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
-		backend_keys_put(m, c, &c->apis[c->n_apis]);
+		declared_keys_put(m, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);
 	}

@@ -4,8 +4,8 @@
  * scheme in it. */
 #include "compiler/diff/security.h"
 
+#include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/requirement.h"
-#include "compiler/compile/widened_access.h"
 #include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/openapi/cors.h"

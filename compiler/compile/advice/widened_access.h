@@ -1,6 +1,6 @@
 /* Warns if spec.security admits callers to an operation that its document keeps for others. */
-#ifndef COMPILER_COMPILE_WIDENED_ACCESS_H
-#define COMPILER_COMPILE_WIDENED_ACCESS_H
+#ifndef COMPILER_COMPILE_ADVICE_WIDENED_ACCESS_H
+#define COMPILER_COMPILE_ADVICE_WIDENED_ACCESS_H
 
 #include "compiler/openapi/model.h"
 

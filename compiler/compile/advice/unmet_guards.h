@@ -1,7 +1,7 @@
 /* Warns of guards that need a claim or a scope which an accepted kind of credential cannot supply.
  * The gateway refuses every such caller, which the author may not expect. */
-#ifndef COMPILER_COMPILE_UNMET_GUARDS_H
-#define COMPILER_COMPILE_UNMET_GUARDS_H
+#ifndef COMPILER_COMPILE_ADVICE_UNMET_GUARDS_H
+#define COMPILER_COMPILE_ADVICE_UNMET_GUARDS_H
 
 #include "compiler/openapi/model.h"
 

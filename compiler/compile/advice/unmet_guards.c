@@ -1,4 +1,4 @@
-#include "compiler/compile/unmet_guards.h"
+#include "compiler/compile/advice/unmet_guards.h"
 
 #include "compiler/compile/requirement.h"
 #include "gateway/core/auth/claim_rule.h"

@@ -1,7 +1,7 @@
 /* Tells an API's author which headers, cookies and query parameters have become credentials. A
  * document may declare them as apiKey schemes although they are meant for its backend. */
-#ifndef COMPILER_COMPILE_KEY_NOTES_H
-#define COMPILER_COMPILE_KEY_NOTES_H
+#ifndef COMPILER_COMPILE_ADVICE_KEY_NOTES_H
+#define COMPILER_COMPILE_ADVICE_KEY_NOTES_H
 
 #include "compiler/openapi/model.h"
 

@@ -1,4 +1,4 @@
-#include "compiler/compile/backend_keys.h"
+#include "compiler/compile/declared_keys.h"
 
 #include "compiler/document/key_locations.h"
 #include "compiler/setting/security.h"
@@ -32,7 +32,7 @@ static bool gateway_reads_key(const struct contract *c, struct key_location k)
 	return false;
 }
 
-void backend_keys_put(struct model *m, const struct contract *c, struct contract_api *api)
+void declared_keys_put(struct model *m, const struct contract *c, struct contract_api *api)
 {
 	const struct vec declared = key_locations_declared(m);
 	struct arena *a = m->reader.a;

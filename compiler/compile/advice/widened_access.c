@@ -1,7 +1,7 @@
 /* Replacing the document's schemes is the purpose of spec.security, so only a lost distinction gets
  * a warning: the operation gets credentials that the document accepts only elsewhere, or one
  * credential is enough where the document needs two. */
-#include "compiler/compile/widened_access.h"
+#include "compiler/compile/advice/widened_access.h"
 
 #include "compiler/compile/requirement.h"
 #include "compiler/policy/attached.h"

@@ -1,4 +1,4 @@
-#include "compiler/compile/key_notes.h"
+#include "compiler/compile/advice/key_notes.h"
 
 #include "compiler/compile/requirement.h"
 #include "compiler/setting/security.h"
