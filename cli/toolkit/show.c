@@ -1,7 +1,7 @@
 #include "cli/toolkit/show.h"
 
-#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"

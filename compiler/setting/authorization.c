@@ -1,8 +1,8 @@
 #include "compiler/setting/authorization.h"
 
 #include "compiler/setting/value.h"
-#include "gateway/core/auth/authorization.h"
-#include "gateway/core/auth/forward_auth.h"
+#include "gateway/core/auth/external/authorization.h"
+#include "gateway/core/auth/external/forward_auth.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"

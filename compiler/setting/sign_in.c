@@ -1,7 +1,7 @@
 #include "compiler/setting/sign_in.h"
 
 #include "compiler/setting/value.h"
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 
 enum sign_in sign_in_read(struct model *m, const struct model_operation *op)
 {

@@ -2,7 +2,7 @@
 
 #include <limits.h>
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/mcp/exchange.h"
 #include "gateway/nginx/client/drain.h"
 #include "gateway/nginx/compat.h"

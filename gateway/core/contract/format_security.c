@@ -1,9 +1,9 @@
 /* The JSON format of issuers, schemes and the other checks of a caller. */
 #include <string.h>
 
-#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/format.h"
 #include "gateway/core/contract/format_rows.h"

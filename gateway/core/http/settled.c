@@ -1,6 +1,6 @@
 #include "gateway/core/http/settled.h"
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/pair.h"

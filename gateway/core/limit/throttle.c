@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/settled.h"

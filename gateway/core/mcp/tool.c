@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/http/header.h"

@@ -3,8 +3,8 @@
  * from authorization_poll. */
 #include "gateway/nginx/auth/authorization.h"
 
-#include "gateway/core/auth/authorization.h"
-#include "gateway/core/auth/forward_auth.h"
+#include "gateway/core/auth/external/authorization.h"
+#include "gateway/core/auth/external/forward_auth.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/http/header_rules.h"

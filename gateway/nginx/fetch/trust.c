@@ -4,8 +4,8 @@
  * instead. */
 #include "gateway/nginx/fetch/trust.h"
 
-#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/fetch/authorities.h"

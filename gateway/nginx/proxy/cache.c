@@ -2,7 +2,7 @@
 
 #include <strings.h>
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"

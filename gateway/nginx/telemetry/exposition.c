@@ -1,6 +1,6 @@
 #include "gateway/nginx/telemetry/exposition.h"
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/telemetry/usage.h"

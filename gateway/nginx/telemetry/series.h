@@ -4,7 +4,7 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_SERIES_H
 #define GATEWAY_NGINX_TELEMETRY_SERIES_H
 
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/fault.h"
 #include "gateway/hook/hook.h"
 #include "gateway/nginx/apim.h"

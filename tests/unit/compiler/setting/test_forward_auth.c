@@ -1,6 +1,6 @@
 /* The sources of forward authentication, and the images that it needs. */
 #include "compiler/document/openapi.h"
-#include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
