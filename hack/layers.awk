@@ -45,7 +45,7 @@ BEGIN {
 	may["cli/gateway-local"] = "lib/base lib/json lib/yaml lib/api lib/plan compiler cli/manifests api-svc gateway/core gateway/launcher/settings.h"
 	may["cli/apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan portal/project portal/core compiler cli/manifests gateway/core/contract/"
 
-	internal["gateway/core/decision.h"] = 1
+	internal["gateway/core/decision.h"] = internal["gateway/core/http/route_trie.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
 
 	# Members of nginx's structs that only gateway/nginx/compat*.c may use.

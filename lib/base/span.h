@@ -31,6 +31,11 @@ static inline bool span_starts_nocase(struct span s, const char *prefix)
 	return s.n >= n && (n == 0 || strncasecmp(s.at, prefix, n) == 0);
 }
 
+static inline bool span_eq_nocase(struct span x, struct span y)
+{
+	return x.n == y.n && strncasecmp(x.at, y.at, x.n) == 0;
+}
+
 static inline bool span_is_nocase(struct span s, const char *text)
 {
 	return s.n == strlen(text) && span_starts_nocase(s, text);

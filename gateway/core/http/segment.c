@@ -161,3 +161,29 @@ struct span segment_capture(struct span segment, struct span value, size_t slot,
 		value = (struct span){ value.at + n, value.n - n };
 	}
 }
+
+static int segment_rank(struct span segment)
+{
+	return span_is(segment, "*")
+		       ? 3
+		       : segment_has_parameter(segment) + segment_is_parameter(segment);
+}
+
+/* This is the order of match() in route.c. Templates that differ only in case show that the backend
+ * minds it. Backends agree on no order from a spanning segment on, so there each precedes the
+ * other. */
+bool segments_precede(struct span x, struct span y, uint32_t x_spanning, uint32_t y_spanning)
+{
+	for (uint32_t i = 1; x.n > 0 && y.n > 0; i++) {
+		const struct span s = segment_cut(&x), t = segment_cut(&y);
+		int order = segment_rank(s) - segment_rank(t);
+
+		if (i == y_spanning || (i == x_spanning && segment_rank(t) > 0))
+			return true;
+		if (order == 0 && segment_rank(s) == 1 && !span_eq_nocase(s, t))
+			order = segment_compare(s, t);
+		if (order != 0)
+			return order < 0;
+	}
+	return y.n > 0;
+}

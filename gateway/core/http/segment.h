@@ -46,4 +46,8 @@ struct span segment_capture(struct span segment, struct span value, size_t slot,
  * they match the same values. */
 int segment_compare(struct span x, struct span y);
 
+/* Returns whether x gets the calls that match both templates. The numbers give each template's
+ * spanning segment, or are 0. */
+bool segments_precede(struct span x, struct span y, uint32_t x_spanning, uint32_t y_spanning);
+
 #endif
