@@ -131,6 +131,8 @@ def service_cookies_add(call, response):
 def affinity_cookie_add(call, response):
     if call.api.has("affinity-cookie") and call.received:
         response.add("set-cookie", ANY)
+        if call.api.has("cors") and call.client.scheme == "https":
+            response.add("set-cookie", ANY)  # the copy with Partitioned
 
 
 def compression_apply(call, response):
