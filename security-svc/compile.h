@@ -31,7 +31,7 @@ struct compiled {
 	const char *reason;		   /* of the first problem */
 	const char *ignored; /* the Secret with the sample certificate, if that is not trusted */
 	const struct json
-		*credentials;  /* one of the Secrets with passwords or shared keys; NULL: none */
+		*credentials;  /* one of the Secrets with passwords or shared keys, or NULL */
 	bool has_certificates; /* any, with dates or without */
 };
 

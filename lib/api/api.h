@@ -104,7 +104,7 @@ struct api {
 	const struct json *tolerations;
 	struct vec spread_over; /* const char *: topology keys */
 	const struct json *service_annotations;
-	const char *service_type; /* NULL: as the operator's mode has it */
+	const char *service_type; /* NULL if the operator's mode decides */
 	int64_t service_port;
 	bool dual_stack;
 	const char *balancer_class;

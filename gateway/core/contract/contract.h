@@ -114,7 +114,7 @@ struct contract_issuer {
 	bool uses_discovery;	/* that URL is the OpenID configuration, which names the real one */
 	const char *jwks_ca;	/* PEM: what the certificate there has to lead to; NULL: to what a
 				   backend's may */
-	const char *shared_key; /* its name in the Security's file; NULL: the keys are public */
+	const char *shared_key; /* its name in the Security's file, or NULL for public keys */
 	bool ignores_iss;	/* only with a shared key. `issuer` is the Security's name then */
 	struct claim_rules claims;
 	const char *scope_prefix; /* before the scopes that clients should request; NULL: none */
