@@ -33,12 +33,17 @@ class Backend(http.server.BaseHTTPRequestHandler):
     do_POST = do_GET
 
 
-def terminal(text: str) -> tuple[int, str]:
-    """Runs the text unchanged in a shell without variables. Returns the status and body of its last request."""
+def shell_run(text: str) -> subprocess.CompletedProcess[str]:
+    """Runs the text unchanged in a shell without variables."""
     home = pathlib.Path(os.environ["TMP"], "terminal")
     home.mkdir(exist_ok=True)
     (home / ".curlrc").write_text('write-out = "%{stderr}status=%{http_code}\\n"\n')
-    done = subprocess.run(["sh", "-c", text], env={"PATH": os.environ["PATH"], "HOME": str(home)}, capture_output=True, text=True, check=True)
+    return subprocess.run(["sh", "-c", text], env={"PATH": os.environ["PATH"], "HOME": str(home)}, capture_output=True, text=True, check=True)
+
+
+def terminal(text: str) -> tuple[int, str]:
+    """Returns the status and body of the last request that the text makes."""
+    done = shell_run(text)
     return int(re.findall(r"status=(\d+)", done.stderr)[-1]), done.stdout
 
 
@@ -82,6 +87,8 @@ def token_works_at_once(person: Person) -> str:
     person.submit_key_form()
     command = person.copy("dialog//section[@aria-label='Command']")
     assert_succeeds(command)
+    mistyped = command.replace("CLIENT_SECRET='", "CLIENT_SECRET='x")
+    assert "invalid_client" in shell_run(mistyped).stderr
     person.picture("new-secret")
     person.click("Done", "button")
     person.click("Send", "button")

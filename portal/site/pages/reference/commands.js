@@ -11,11 +11,12 @@ const MAX_CANDIDATES = 20 // operations whose inputs are built, to find one that
 export const keyPlace = ({name, in: where}) => [where === 'query' ? 'the query parameter ' : 'the header ', el('code', {}, name)]
 
 // Returns the command that sets TOKEN. With a client, it sets the client's variables first. It uses sed, because jq may not be installed.
+// If the token service refuses, its response is printed.
 export function tokenCommand({url, selfSigned}, scopes, client) {
 	const request = [`curl -sS${selfSigned ? 'k' : ''} ${shellQuote(url)}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
 		scopes.length > 0 && `--data-urlencode ${shellQuote(`scope=${scopes.join(' ')}`)}`].filter(Boolean).join(' \\\n  ')
 	return [client && `export CLIENT_ID=${shellQuote(client.clientId)}\nexport CLIENT_SECRET=${shellQuote(client.secret)}`,
-		`export TOKEN=$(${request} |\n  sed -n 's/.*"access_token": *"\\([^"]*\\)".*/\\1/p')`].filter(Boolean).join('\n')
+		`export TOKEN=$(${request} |\n  sed -n -e '/"error"/w /dev/stderr' -e 's/.*"access_token": *"\\([^"]*\\)".*/\\1/p')`].filter(Boolean).join('\n')
 }
 
 // Returns {operation, request, way, missing}. missing lists the wildcard of a route, and the path parameters that have no example.
