@@ -73,6 +73,7 @@ struct serving {
 	struct dispatcher *dispatcher;
 	struct web_server *server;
 	int64_t metrics_due_us;
+	bool has_certificates; /* their Secrets have been found or created */
 	struct {
 		int64_t second;
 		uint64_t revision;
@@ -233,8 +234,9 @@ static void use_certificate(
  * the certificate for gateways is used in its place. */
 static void use_certificates(void *arg, struct txn *t)
 {
-	const struct serving *s = arg;
+	struct serving *s = arg;
 
+	s->has_certificates = true;
 	use_certificate(s, t, GATEWAYS_TLS_SECRET, "gateways");
 	use_certificate(s, t, TLS_SECRET, "tls");
 	if (!tls_is_written(s->options.portal_listen, "tls"))
@@ -290,12 +292,13 @@ static uint64_t loaded_revision(void *arg)
 }
 
 /* The announcement has the public keys, and reports whether the list for earlier gateway images is
- * full. */
+ * full. It waits for the certificate, because a failed task is retried only after seconds. Gateways
+ * that start before the announcement have their pods replaced. */
 static uint64_t announcement_revision(void *arg)
 {
 	const struct serving *s = arg;
 
-	if (s->portal.is_loading)
+	if (s->portal.is_loading || !s->has_certificates)
 		return 0;
 	return 1 + 2 * indexer_changes(s->portal.secrets) +
 	       (live_used_ratio(&s->portal, LIVE_V1) > 1);

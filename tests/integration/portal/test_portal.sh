@@ -45,6 +45,27 @@ test_certificate_and_announcement_are_made_once() {
 	same "$(jq .data "$TMP/before")" "$(k get secret wso2apim-tls -n wso2 -o json | jq .data)"
 }
 
+announces_current_ca() {
+	same "$(k get secret wso2apim-gateways-tls -n wso2 -o 'jsonpath={.data.tls\.crt}' | base64 -d)" \
+		"$(k get configmap portal -n wso2-system -o json | jq -r '.data[] | select(startswith("-----BEGIN CERTIFICATE"))')"
+}
+
+refuses_secrets() { { k create secret generic probe -n wso2 --dry-run=server 2>&1 || true; } | grep 'exceeded quota'; }
+
+# A quota delays the certificate, as a slow API server would.
+test_first_announcement_waits_for_the_certificate() {
+	local portal probe portal_pid
+	k create quota none -n wso2 --hard=secrets=0
+	k patch quota none -n wso2 --subresource=status --type=merge -p '{"status": {"hard": {"secrets": "0"}, "used": {"secrets": "0"}}}'
+	eventually refuses_secrets
+	k delete secret wso2apim-gateways-tls -n wso2
+	start_portal new
+	eventually grep 'what=certificates' "$TMP/new.log"
+	k delete quota none -n wso2
+	eventually announces_current_ca
+	same '' "$(grep 'what=announcement' "$TMP/new.log")"
+}
+
 certificate_serves() { k get secret wso2apim-tls -n wso2 -o 'jsonpath={.data.tls\.crt}' | base64 -d | openssl x509 -noout "$@" | grep 'does match'; }
 
 test_certificate_follows_the_url() {
