@@ -1,14 +1,18 @@
 """Compares each builder with the same objects applied by hand, and prints the table. builders.sh runs it."""
 import argparse
+import contextlib
 import copy
 import http.client
 import json
+import os
+import pathlib
 import signal
 import ssl
 import statistics
+import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from kube import Watch, conditions
@@ -39,6 +43,26 @@ def until(what: str, is_done: Callable[[], object], limit: float = 120) -> float
             raise TimeoutError(what)
         time.sleep(0.02)
     return time.monotonic()
+
+
+@contextlib.contextmanager
+def machine_load() -> Iterator[None]:
+    """Keeps each core busy, and rewrites 600 MiB on the disk of the cluster's nodes, as builds and tests beside a cluster do."""
+    file = pathlib.Path("build/bench/load")
+    file.parent.mkdir(exist_ok=True)
+    scripts = [f"while dd if=/dev/zero of={file} bs=1M count=600 status=none; do :; done", *["while :; do :; done"] * len(os.sched_getaffinity(0))]
+    processes = [subprocess.Popen(["sh", "-c", script], start_new_session=True) for script in scripts]
+    try:
+        yield
+    finally:
+        for process in processes:
+            os.killpg(process.pid, signal.SIGTERM)
+            process.wait()
+        file.unlink(missing_ok=True)
+
+
+def seconds_text(times: tuple[float, ...]) -> str:
+    return f"{statistics.mean(times):.2f} ({min(times):.1f}–{max(times):.1f})"
 
 
 def pod_facts(pod: Object) -> list[str]:
@@ -134,7 +158,7 @@ class Speed(Bench):
         names += [name, hand]
         return new, new_by_hand
 
-    def row(self, builder: str) -> str:
+    def row(self, builder: str, title: str) -> str:
         """The kubelet looks at its containers once a second, so the runs start at evenly spread parts of that second."""
         config_set(builder=builder)
         names: list[str] = []
@@ -145,8 +169,8 @@ class Speed(Bench):
             self.phase = run / self.runs
             times.append(self.pair_time(builder, names))
         self.remove(names)
-        new, new_by_hand = map(statistics.mean, zip(*times, strict=True))
-        return f"| `{builder}` | {new:.2f} | {new_by_hand:.2f} | {new / new_by_hand:.2f} |"
+        new, new_by_hand = zip(*times, strict=True)
+        return f"| {title} | {seconds_text(new)} | {seconds_text(new_by_hand)} | {sum(new) / sum(new_by_hand):.2f} |"
 
 
 def builder_check(namespace: str, name: str, builder: str) -> None:
@@ -171,7 +195,9 @@ def main() -> None:
     lines = ["| Builder | With the operator, s | Baseline, s | Relative to the baseline |", "|---|---|---|---|"]
     try:
         for builder in args.builders:
-            lines.append(speed.row(builder))
+            lines.append(speed.row(builder, f"`{builder}`"))
+        with machine_load():
+            lines.append(speed.row(args.builders[0], f"`{args.builders[0]}` on a busy machine"))
     finally:
         print(*lines, sep="\n")
         speed.close()
