@@ -174,6 +174,15 @@ def proxy(work, name, backend, access_log="off"):
 
 # ---- measuring ----
 
+def pin(servers, backend):
+    """Gives the last core to the measured servers, and the first to the backend, to this process and to the clients that it starts."""
+    cores = sorted(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, cores[:1])
+    for server in servers:
+        for thread in (int(t) for pid in children(server.process.pid) for t in os.listdir(f"/proc/{pid}/task")):
+            os.sched_setaffinity(thread, cores[:1] if server is backend else cores[-1:])
+
+
 class Candidate:
     def __init__(self, title, server):
         self.url = f"http://127.0.0.1:{server.port}"
@@ -185,8 +194,10 @@ class Candidate:
     def load(self, tokens, seconds):
         os.ftruncate(self.server.log.fileno(), 0)
         before = self.server.cpu_s()
-        out = subprocess.run(["wrk", "-t1", "-c32", f"-d{seconds}s", "--timeout", "10s", "-s", HERE / "load.lua",
-                              self.url, "--", tokens], capture_output=True, check=True, text=True).stdout
+        # The option -d takes only whole seconds, but wrk also reports its figures after SIGINT.
+        out = subprocess.run(["timeout", "--preserve-status", "--signal", "INT", str(seconds),
+                              "wrk", "-t1", "-c32", "-d1h", "--timeout", "10s", "-s", HERE / "load.lua", self.url, "--", tokens],
+                             capture_output=True, check=True, text=True).stdout
         line = next(x for x in out.splitlines() if x.startswith("figures "))
         n, us, not_2xx, failed, p50, p99 = map(int, line.split()[1:])
         if not_2xx or failed or n == 0:
@@ -219,6 +230,12 @@ class Candidate:
 
 def span(values, form="{:.0f}"):
     return f"{form.format(statistics.median(values))} ({form.format(min(values))}–{form.format(max(values))})"
+
+
+def quartiles(values, form="{:.0f}"):
+    """Returns the median with the range of the middle half, which does not widen with the number of rounds."""
+    low, median, high = map(form.format, statistics.quantiles(values))
+    return f"{median} ({low}–{high})"
 
 
 def ratios(a, b):

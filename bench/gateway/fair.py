@@ -152,4 +152,4 @@ def measure(options: Any, servers: list[Any]) -> str:
                       METHOD.format(rounds=options.rounds, seconds=options.seconds), *lines, ""])
 
 
-peers.main(measure, 5)
+peers.main(measure, 5, 1)

@@ -15,7 +15,7 @@ import statistics
 import subprocess
 
 import bench
-from bench import HERE, Candidate, Server, free_port, span
+from bench import HERE, Candidate, Server, free_port, quartiles
 from credentials import ISSUER, base64url, make_tokens
 from usage_reports import UsageReports
 
@@ -245,12 +245,13 @@ def measure(o, servers):
     plain.load(tokens, 1)
     tables = {"Cached token": [*cached.values(), plain], "Token that must be verified": list(verifying.values())}
     gateways = [c for candidates in tables.values() for c in candidates if c.title.startswith(OURS)]
+    bench.pin(servers, backend)
     reports.await_published()
     for c in gateways:
         c.begin_accounting()
     for i in range(o.rounds):
         for heading, candidates in tables.items():
-            for c in candidates:
+            for c in candidates[::-1] if i % 2 else candidates:  # so that no server always follows the same one
                 c.round(tokens, o.seconds)
             print(f"round {i + 1}, {heading.lower()}: " + "; ".join(f"{c.title} {c.cpu_us[-1]:.0f} µs" for c in candidates), flush=True)
     reports.await_published()
@@ -264,8 +265,8 @@ def measure(o, servers):
 
 
 def row(c, gateway):
-    ratio = span(bench.ratios(gateway.cpu_us, c.cpu_us), "{:.2f}") if c is not gateway else ""
-    return f"| {c.title} | {ratio} | {span(c.cpu_us)} | {c.system_calls:.1f} | {span(c.rps)} | {span(c.p99, '{:.1f}')} |"
+    ratio = quartiles(bench.ratios(gateway.cpu_us, c.cpu_us), "{:.2f}") if c is not gateway else ""
+    return f"| {c.title} | {ratio} | {quartiles(c.cpu_us)} | {c.system_calls:.1f} | {quartiles(c.rps)} | {quartiles(c.p99, '{:.1f}')} |"
 
 
 def report(tables):
@@ -276,7 +277,7 @@ def report(tables):
     return "\n".join(lines)
 
 
-def main(measuring=measure, rounds=11):
+def main(measuring=measure, rounds=40, seconds=0.3):
     p = argparse.ArgumentParser()
     p.add_argument("--programs", type=pathlib.Path, required=True)
     p.add_argument("--work", type=pathlib.Path, required=True)
@@ -284,7 +285,7 @@ def main(measuring=measure, rounds=11):
     p.add_argument("--envoy", type=pathlib.Path, required=True)
     p.add_argument("--old", type=pathlib.Path, help="the programs of an earlier commit, to measure beside these")
     p.add_argument("--rounds", type=int, default=rounds)
-    p.add_argument("--seconds", type=int, default=1)
+    p.add_argument("--seconds", type=float, default=seconds)
     p.add_argument("--only", default="", help="the rows whose title has this text")
     o = p.parse_args()
     bench.run(o, measuring, "programs", "work", "root", "envoy")

@@ -47,14 +47,6 @@ def interleaved(field: Field, cost: Callable[[Any], float], candidates: list[Any
     return list(zip(*rounds[1:], strict=True))
 
 
-def pin(field: Field, cores: list[int]) -> None:
-    """Clients and backend get the first core, the servers the last."""
-    os.sched_setaffinity(0, cores[:1])
-    for server in field.servers:
-        for thread in (int(t) for pid in bench.children(server.process.pid) for t in os.listdir(f"/proc/{pid}/task")):
-            os.sched_setaffinity(thread, cores[:1] if server is field.backend else cores[-1:])
-
-
 def against_peers(field: Field) -> list[str]:
     reports = UsageReports(field.work)
 
@@ -68,8 +60,8 @@ def against_peers(field: Field) -> list[str]:
         *[(f"HTTP/2, {size} kB response", functools.partial(http2_cost, field, size), first) for size in (1, 10, 100)],
         ("new connection to a different replica", functools.partial(returning_cost, field), pairs),
         ("new connection to the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs])]
-    cores = sorted(os.sched_getaffinity(0))
-    pin(field, cores)
+    cores = os.sched_getaffinity(0)
+    bench.pin(field.servers, field.backend)
     lines = [f"| Workload | apim-operator | {' | '.join(PEERS)} | apim-operator ÷ fastest peer |", "|---" * 6 + "|"]
     for title, cost, candidates in rows:
         if field.options.only in title:
