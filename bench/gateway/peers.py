@@ -8,6 +8,7 @@ import base64
 import functools
 import http.client
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -23,6 +24,7 @@ AUDIENCE = "http://org.wso2.apimgt/gateway"
 LIMIT = 5  # of the operation that few may call
 OURS = "apim-operator"
 KEPT = 100  # connections to the backend, at most, for all requests of a round
+LUA_STARTS = 8  # LuaJIT compiles other traces in each process, and their speed differs by a fifth
 
 
 class Peer(Server):
@@ -208,6 +210,13 @@ def ours(programs, reports, o, values):
     return bench.gateway(o.work, programs, name, contract, env=reports.variables() | {"GATEWAY_MEMORY_MIB": "128"})
 
 
+def fastest(candidates, tokens, seconds):
+    rounds = [[c.load(tokens, seconds)[1] for c in candidates] for _ in range(5)]
+    cpu_us = [statistics.median(own) for own in zip(*rounds)]
+    print(f"starts of {candidates[0].title}: " + ", ".join(f"{us:.0f} µs" for us in cpu_us), flush=True)
+    return candidates[cpu_us.index(min(cpu_us))]
+
+
 def measure(o, servers):
     def keep(server):
         servers.append(server)
@@ -231,6 +240,16 @@ def measure(o, servers):
             check_log(title, c.server)
         return c
 
+    def chosen(title, start, has_cache):
+        if start is not nginx_lua:
+            return checked(title, start, has_cache)
+        candidates = [checked(title, start, has_cache) for _ in range(LUA_STARTS)]
+        cores = os.sched_getaffinity(0)
+        bench.pin(servers, backend)
+        best = fastest(candidates, tokens, o.seconds)
+        os.sched_setaffinity(0, cores)
+        return best
+
     starts = {
         OURS: functools.partial(ours, o.programs, reports),
         **({f"{OURS}, earlier build": functools.partial(ours, o.old.resolve(), reports)} if o.old else {}),
@@ -239,8 +258,8 @@ def measure(o, servers):
         f"Envoy {version(o.envoy, '--version')}": envoy,
         f"Apache {version('chroot', o.root, '/usr/sbin/apache2', '-v')}, without rate limits": apache,
     }
-    cached = {title: checked(title, start, True) for title, start in starts.items() if start is not apache}  # it has no such cache
-    verifying = {title: checked(title, start, False) for title, start in starts.items()}
+    cached = {title: chosen(title, start, True) for title, start in starts.items() if start is not apache}  # it has no such cache
+    verifying = {title: chosen(title, start, False) for title, start in starts.items()}
     plain = Candidate(f"nginx {version(bench.NGINX, '-v')} as a plain proxy", keep(bench.proxy(o.work, "plain", backend.port)))
     plain.load(tokens, 1)
     tables = {"Cached token": [*cached.values(), plain], "Token that must be verified": list(verifying.values())}
