@@ -24,7 +24,7 @@ AUDIENCE = "http://org.wso2.apimgt/gateway"
 LIMIT = 5  # of the operation that few may call
 OURS = "apim-operator"
 KEPT = 100  # connections to the backend, at most, for all requests of a round
-LUA_STARTS = 8  # LuaJIT compiles other traces in each process, and their speed differs by a fifth
+LUA_STARTS = 8  # some processes of nginx with Lua need a fifth more CPU time than others, for as long as they run
 
 
 class Peer(Server):
