@@ -195,7 +195,7 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
     person.picture("authentication")
     person.click("Get a key", "button")
     person.see("Get a key for Parcels v2", "h2")
-    # Each application keeps its plan, also if the person chooses it later.
+    # Each application keeps its plan, even if the person chooses it later.
     for options in ([], ["Another", "Free", APPLICATION]):
         for option in options:
             person.click(option, "dialog//option")
