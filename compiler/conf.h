@@ -87,7 +87,7 @@ struct toolkit_inputs;
 enum {
 	/* The newest version of this file that the gateway reads. A stage has version 1 unless one
 	 * of its settings needs more (ADR 75). */
-	STAGE_VERSION = 9,
+	STAGE_VERSION = 10,
 };
 
 /* Fills settings, securities, endpoints and policies of *ret, not its documents. err names line or
