@@ -85,7 +85,7 @@ static void cors_read(const struct setting *f)
 		stage_need_raise(&f->m->need, 8, "cors.exposeHeaders");
 	if (cors && cors->max_age_s >= 0)
 		stage_need_raise(&f->m->need, 8, "cors.maxAgeSeconds");
-	f->m->contract.cors = cors;
+	setting_traffic(f)->cors = cors;
 	for (size_t i = 0; cors && i < cors->origins.n; i++)
 		if (cors_origin_is_wildcard(cors->origins.at[i]))
 			stage_need_raise(&f->m->need, 3,

@@ -271,7 +271,7 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		show_tiers(&s, &api->rate_limits);
 		str_addc(&s, '\n');
 		show_transport(&s, &api->transport);
-		show_cors(&s, api->cors);
+		show_cors(&s, operation_cors(api, NULL));
 		show_traffic(&s, api);
 		if (api->traffic.cache_s > 0)
 			str_addf(&s, "    responses cached, at most %u s\n", api->traffic.cache_s);

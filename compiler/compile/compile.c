@@ -388,10 +388,10 @@ static void put_cors_headers(struct arena *a, const struct contract *c, struct c
 {
 	struct key_location k;
 
-	cors_allow_credentials_in(a, api->cors, api->auth_header);
+	cors_allow_credentials_in(a, api->traffic.cors, api->auth_header);
 	for (size_t i = 0; contract_key_location(c, i, &k); i++)
 		if (k.in == KEY_IN_HEADER)
-			cors_allow_credentials_in(a, api->cors, k.name);
+			cors_allow_credentials_in(a, api->traffic.cors, k.name);
 }
 
 static struct contract *emit(struct compiler *k)

@@ -104,7 +104,9 @@ static struct trial trial_run(
 		if (!m)
 			continue;
 		headers_check_jwt(m, in->settings.jwt_header);
-		if (m->contract.token_cookie && m->contract.cors && m->contract.cors->credentials)
+		const struct contract_cors *cors = operation_cors(&m->contract, NULL);
+
+		if (m->contract.token_cookie && cors && cors->credentials)
 			t.n_sharing_cookie++;
 		vec_add(scratch, &models, m);
 	}

@@ -285,13 +285,14 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 				: arena_printf(d->fresh->a,
 					  "; to keep them, set spec.publishedVersion of the API to \"%.60s\"",
 					  old->version));
-	if (!cors_is_kept(d->fresh->a, was->cors, now->cors))
+	if (!cors_is_kept(d->fresh->a, was->traffic.cors, now->traffic.cors))
 		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");
-	if (was->cors && now->cors && was->cors->max_age_s != now->cors->max_age_s)
+	if (was->traffic.cors && now->traffic.cors &&
+		was->traffic.cors->max_age_s != now->traffic.cors->max_age_s)
 		reader_warn(d->fresh, "BehaviorChanged", cors,
 			"maxAgeSeconds changed; check how long browsers may miss a later edit of cors");
-	if (now->cors && !was->cors)
+	if (now->traffic.cors && !was->traffic.cors)
 		reader_warn(d->fresh, "BehaviorChanged", cors,
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	/* auth_scheme is the word before the token in the header. Without one, tokens follow

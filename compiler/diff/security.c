@@ -379,18 +379,19 @@ void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct
 {
 	const struct vec lists = model_security_lists(a, m, true);
 
-	cors_allow_credentials_in(a, m->contract.cors, m->contract.auth_header);
+	cors_allow_credentials_in(a, m->contract.traffic.cors, m->contract.auth_header);
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			key_headers_allow(a, in, op, m->contract.cors);
+			key_headers_allow(a, in, op, m->contract.traffic.cors);
 	vec_foreach (const struct model_security *, list, &lists)
 		vec_foreach (const struct model_name *, n, &list->names) {
 			const struct toolkit_security *s = security_named(a, in, n);
 			const bool is_key = s ? security_is_key(s) : str_eq(n->scheme, "apiKey");
 
 			if (is_key && str_empty(n->place_name))
-				cors_allow_credentials_in(a, m->contract.cors, "api_key");
+				cors_allow_credentials_in(a, m->contract.traffic.cors, "api_key");
 			else if (is_key && n->in == KEY_IN_HEADER)
-				cors_allow_credentials_in(a, m->contract.cors, n->place_name);
+				cors_allow_credentials_in(
+					a, m->contract.traffic.cors, n->place_name);
 		}
 }

@@ -278,7 +278,7 @@ static void header_parameters_collect(
 
 void cors_allow_declared_headers(struct model *m)
 {
-	struct contract_cors *c = m->contract.cors;
+	struct contract_cors *c = m->contract.traffic.cors;
 	struct vec names = { 0 };
 
 	if (!c || !c->has_default_headers)

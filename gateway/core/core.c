@@ -158,7 +158,7 @@ static bool is_preflight(const struct decision *d)
 {
 	struct span value;
 
-	return d->request->method == METHOD_OPTIONS && d->route.api->cors &&
+	return d->request->method == METHOD_OPTIONS && operation_cors(d->route.api, NULL) &&
 	       decision_header(d, "access-control-request-method", &value) > 0;
 }
 
@@ -228,8 +228,8 @@ static bool source_is_allowed(struct decision *d)
 		if (api_admits_source(&c->apis[i], d->request))
 			return true;
 	d->verdict->api = api;
-	if (api && api->cors)
-		cors_simple(api->cors, d->request, &d->verdict->cors);
+	if (api)
+		cors_simple(operation_cors(api, NULL), d->request, &d->verdict->cors);
 	return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 
@@ -259,8 +259,8 @@ static bool path_exists(struct decision *d)
 		d->route.path = NULL;
 	d->verdict->api = d->route.api;
 	d->verdict->path = d->route.path;
-	if (d->route.api && d->route.api->cors)
-		cors_simple(d->route.api->cors, d->request, &d->verdict->cors);
+	if (d->route.api && operation_cors(d->route.api, NULL))
+		cors_simple(operation_cors(d->route.api, NULL), d->request, &d->verdict->cors);
 	if (d->route.path)
 		return true;
 	if (relay_handle(d))
@@ -302,13 +302,14 @@ static bool method_exists(struct decision *d)
 	if (d->verdict->operation)
 		return true;
 	const unsigned int methods = route_methods(d->core->routes, &d->target);
+	const struct contract_cors *cors = operation_cors(d->route.api, NULL);
 
 	if (method != METHOD_OPTIONS)
 		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
 	else
 		fault_text(200, "", d->verdict);
-	if (method == METHOD_OPTIONS && d->route.api->cors)
-		cors_preflight(d->a, d->route.api->cors, methods, d->request, d->verdict);
+	if (method == METHOD_OPTIONS && cors)
+		cors_preflight(d->a, cors, methods, d->request, d->verdict);
 	d->verdict->allow = allowed(d->a, methods);
 	return false;
 }
@@ -535,8 +536,8 @@ void core_cors_unrouted(
 {
 	const struct contract_api *api = route_find_api(a, core->routes, r->target);
 
-	if (api && api->cors)
-		cors_simple(api->cors, r, ret);
+	if (api)
+		cors_simple(operation_cors(api, NULL), r, ret);
 }
 
 const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api)

@@ -105,9 +105,11 @@ static struct span only(const struct core_request *r, const char *name)
 
 void cors_simple(const struct contract_cors *c, const struct core_request *r, struct cors *ret)
 {
-	struct span origin = only(r, "origin");
+	*ret = (struct cors){ .is_on = c != NULL };
+	if (!c)
+		return;
+	const struct span origin = only(r, "origin");
 
-	*ret = (struct cors){ .is_on = true };
 	if (origin.n == 0 || origin.n > MAX_ORIGIN || !span_is_printable(origin) ||
 		!origin_is_allowed(c, origin))
 		return;

@@ -20,7 +20,8 @@ struct arena;
 bool cors_origin_is_wildcard(const char *origin);
 bool cors_wildcard_matches(const char *wildcard, struct span origin);
 
-/* Any answer to that request. */
+/* Sets the CORS headers of any response to the request. c is NULL if CORS is left to the backend.
+ */
 void cors_simple(const struct contract_cors *c, const struct core_request *r, struct cors *ret);
 
 /* Sets v->cors for an OPTIONS request that no operation takes. `methods` are those of the path. If

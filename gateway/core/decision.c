@@ -70,6 +70,7 @@ bool decision_may_log_in(struct decision *d)
 bool decision_has_method(struct decision *d, enum method method, const char *allow)
 {
 	struct verdict *v = d->verdict;
+	const struct contract_cors *cors = operation_cors(v->api, NULL);
 
 	if (d->request->method == method)
 		return true;
@@ -77,8 +78,8 @@ bool decision_has_method(struct decision *d, enum method method, const char *all
 	if (d->request->method != METHOD_OPTIONS)
 		return decision_refuse(d, REFUSAL_NO_METHOD);
 	fault_text(200, "", v);
-	if (v->api->cors)
-		cors_preflight(d->a, v->api->cors, method, d->request, v);
+	if (cors)
+		cors_preflight(d->a, cors, method, d->request, v);
 	return false;
 }
 

@@ -97,8 +97,9 @@ static enum refusal_id token_find_elsewhere(const struct decision *d, struct spa
 		return REFUSAL_NO_CREDENTIALS;
 	if (ret->n > 2 && ret->at[0] == '"' && ret->at[ret->n - 1] == '"') /* RFC 6265, 4.1.1 */
 		*ret = (struct span){ ret->at + 1, ret->n - 2 };
-	return cors_admits_cookie(d->a, api->cors, d->request) ? REFUSAL_NONE
-							       : REFUSAL_COOKIE_ORIGIN;
+	if (!cors_admits_cookie(d->a, operation_cors(api, d->verdict->operation), d->request))
+		return REFUSAL_COOKIE_ORIGIN;
+	return REFUSAL_NONE;
 }
 
 static bool header_is_good(struct decision *d)

@@ -30,6 +30,7 @@ struct backend_rivals;
 struct claim_rule;
 struct contract_authorization;
 struct contract_body;
+struct contract_cors;
 struct contract_example;
 struct contract_mcp;
 struct contract_parameter;
@@ -312,6 +313,9 @@ struct contract_traffic {
 	uint32_t cache_s; /* the longest time for which a response is cached; 0 turns the cache off
 			   */
 	struct contract_codes retry_codes; /* from a rule; the API's are in its endpoints */
+	/* NULL leaves CORS to the backend. Read it through operation_cors. */
+	struct contract_cors *cors;
+	bool replaces_cors; /* `cors` is a rule's, and applies instead of the API's */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
 	bool forwards_by_default; /* only a policy's default asks for that. Never written */
@@ -515,7 +519,6 @@ struct contract_api {
 	/* The API's own forward service if `authorization` is a policy's override, or NULL. */
 	struct contract_authorization *second_authorization;
 	struct contract_validation validation;
-	struct contract_cors *cors;   /* NULL: nothing is said about origins */
 	struct tier tier;	      /* for all operations together */
 	struct tiers rate_limits;     /* the same */
 	bool replaces_default_limits; /* the tiers Default and Unauthenticated do not apply */
@@ -568,6 +571,15 @@ static inline void operation_inherit(const struct contract_api *api, struct cont
 {
 	op->traffic = op->own_traffic ? op->own_traffic : &api->traffic;
 	op->applied_validation = validation_of(api, op);
+}
+
+/* Returns the operation's CORS settings, or the API's if op is NULL. Returns NULL if CORS is left
+ * to the backend. The API's settings may list thousands of headers, so a contract stores them once.
+ */
+static inline const struct contract_cors *operation_cors(
+	const struct contract_api *api, const struct contract_operation *op)
+{
+	return op && op->traffic->replaces_cors ? op->traffic->cors : api->traffic.cors;
 }
 
 static inline bool read_only_is_allowed(const struct contract_operation *op)

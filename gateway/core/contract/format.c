@@ -65,6 +65,13 @@ static bool operation_lists_requirements(const void *object)
 	return op->n_requirements > 0 && !op->has_derived_requirements;
 }
 
+static bool traffic_has_own_cors(const void *object)
+{
+	const struct contract_traffic *t = object;
+
+	return t->replaces_cors && t->cors;
+}
+
 static bool contract_has_hooks(const void *c)
 {
 	return ((const struct contract *)c)->scripts.n > 0;
@@ -200,6 +207,8 @@ static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 #define OF struct contract_traffic
 static const struct row traffic_rows[] = {
 	TRAFFIC_ROWS(),
+	{ "replacesCors", ROW_FLAG, ONE(replaces_cors) },
+	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form, .is_written = traffic_has_own_cors },
 	{ "retryCodes", ROW_NUMBER, ALL(retry_codes, CONTRACT_MAX_CODES), RANGE(100, 599) },
 	{ 0 } };
 const struct form traffic_form = { traffic_rows, sizeof(OF), traffic_finish };
@@ -219,7 +228,7 @@ static const struct row api_rows[] = {
 	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "secondAuthorization", ROW_POINTER, ONE(second_authorization), .form = &authorization_form },
-	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
+	{ "cors", ROW_POINTER, ONE(traffic.cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
 	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_OF_API) },
 	{ "replacesDefaultLimits", ROW_FLAG, ONE(replaces_default_limits) },

@@ -324,8 +324,7 @@ bool mcp_handle(struct decision *d)
 		d->mcp->api = api;
 	}
 	d->verdict->api = api;
-	if (api->cors)
-		cors_simple(api->cors, d->request, &d->verdict->cors);
+	cors_simple(operation_cors(api, NULL), d->request, &d->verdict->cors);
 	if (message_is_valid(d))
 		message_handle(d);
 	return true;

@@ -159,8 +159,7 @@ bool mcp_metadata_handle(struct decision *d)
 	if (json_len(servers) == 0)
 		return false;
 	v->api = api;
-	if (api->cors)
-		cors_simple(api->cors, d->request, &v->cors);
+	cors_simple(operation_cors(api, NULL), d->request, &v->cors);
 	if (api->source_ranges && !source_ranges_admit(api->source_ranges, d->request->client)) {
 		(void)decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 		return true;

@@ -182,7 +182,9 @@ const char *pins_format(struct arena *a, const struct pins *pins)
 /* Browsers accept SameSite=None only with Secure. The cookie grants no access. */
 bool affinity_serves_other_sites(const struct verdict *v, bool is_https)
 {
-	return is_https && v->api->cors && v->api->cors->credentials;
+	const struct contract_cors *cors = operation_cors(v->api, v->operation);
+
+	return is_https && cors && cors->credentials;
 }
 
 struct span affinity_set_cookie(

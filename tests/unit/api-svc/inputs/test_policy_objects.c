@@ -245,14 +245,14 @@ static void a_default_cors_does_not_share_the_cookie_of_a_token(void **state)
 
 	policy_put(s,
 		"{'defaults':{'errors':'problem','cors':{'allowOrigins':['https://*.example.com']}}}");
-	assert_non_null(contract_served(s)->apis->cors);
+	assert_non_null(contract_served(s)->apis->traffic.cors);
 	policy_put(s, "{'defaults':{'cors':{'allowCredentials':true}}}");
-	assert_null(contract_served(s)->apis->cors);
+	assert_null(contract_served(s)->apis->traffic.cors);
 	assert_int_equal(contract_served(s)->apis->errors, ERRORS_PROBLEM);
 	served_assert_has(s, served_status(s, "policies"), "cors: the default does not apply");
 	served_spec(
 		s, "{'cors':{'allowOrigins':['https://shop.example'],'allowCredentials':true}}");
-	assert_true(contract_served(s)->apis->cors->credentials);
+	assert_true(contract_served(s)->apis->traffic.cors->credentials);
 }
 
 /* Returns 1 KiB of text that compresses badly. */

@@ -210,14 +210,15 @@ static void cors_merges_with_the_extension_and_no_header_rule_undoes_it(void **s
 		"{headers: {response: {set: {access-control-allow-origin: '*', X-A: b}}}}",
 		arena_printf(a, policy, "overrides"));
 
-	assert_string_equal(r.contract->apis[0].cors->origins.at[0], "https://a.example");
-	assert_string_equal(r.contract->apis[0].cors->headers.at[0], "X-Mine");
+	assert_string_equal(r.contract->apis[0].traffic.cors->origins.at[0], "https://a.example");
+	assert_string_equal(r.contract->apis[0].traffic.cors->headers.at[0], "X-Mine");
 	assert_string_equal(rules_text(a, r.contract->apis[0].traffic.response_headers), "X-A=b ");
-	assert_null(
-		governed(a, off, NULL, arena_printf(a, policy, "defaults")).contract->apis[0].cors);
+	assert_null(governed(a, off, NULL, arena_printf(a, policy, "defaults"))
+			    .contract->apis[0]
+			    .traffic.cors);
 	assert_non_null(governed(a, off, NULL, arena_printf(a, policy, "overrides"))
 				.contract->apis[0]
-				.cors);
+				.traffic.cors);
 }
 
 static void no_source_opens_an_operation_that_is_not_listed(void **state)

@@ -265,9 +265,9 @@ static void a_default_for_cors_applies_whole_or_not_at_all(void **state)
 			"cors: {allowOrigins: ['https://a.example'], allowCredentials: true}"
 	};
 
-	assert_true(compiled(*state, api).contract->apis->cors->credentials);
+	assert_true(compiled(*state, api).contract->apis->traffic.cors->credentials);
 	api.members[FIELD] = "cors: {allowOrigins: ['https://b.example']}";
-	assert_false(compiled(*state, api).contract->apis->cors->credentials);
+	assert_false(compiled(*state, api).contract->apis->traffic.cors->credentials);
 	assert_int_equal(compiled(*state, api).stage_version, 2);
 	api.members[FIELD] = "cors: {allowOrigins: ['*']}";
 	api.members[OVERRIDE] = "errors: problem";

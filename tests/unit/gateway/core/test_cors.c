@@ -23,7 +23,7 @@ static bool find(void *arg, const char *name, struct span *ret, size_t *ret_n)
 
 static const struct contract_cors *shop(struct arena *a)
 {
-	return a_contract(a, test_file(a, valid, NULL))->apis[0].cors;
+	return a_contract(a, test_file(a, valid, NULL))->apis[0].traffic.cors;
 }
 
 static void is(struct span s, const char *text)
