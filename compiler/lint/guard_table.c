@@ -350,26 +350,41 @@ static const char *body_schema_lacking(const struct guard_pair *p)
 
 /* ---- all guards ---- */
 
+enum {
+	ACCESS = GUARD_OF_ACCESS,
+	CREDENTIALS = GUARD_OF_ACCESS | GUARD_OF_CREDENTIALS,
+};
+
 /* clang-format off */
+static const struct guard_advice set_hidden = { "hidden", "true", "false" };
+static const struct guard_advice set_open = { "open", "false", "true" };
+static const struct guard_advice set_sign_in = { "signIn", "true", "false" };
+static const struct guard_advice set_security = { "security", "[NAME]", "[OTHER]" };
+static const struct guard_advice set_scopes = { "scopes", "[SCOPE]", "[]" };
+static const struct guard_advice set_claims = { "claims", "{NAME: [VALUE]}", "{}" };
+static const struct guard_advice set_ranges = { "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" };
+static const struct guard_advice set_respond = { "respond", "{status: STATUS}", "{}" };
+static const struct guard_advice set_limits = { "rateLimits", "[NAME]", "[]" };
+
 static const struct guard guards[] = {
-	{ hiding_lacking, "no longer be hidden", GUARD_WARNS, .field = "hidden" },
-	{ credentials_lacking, "need no credentials", GUARD_WARNS, .field = "open", .binding = "security" },
-	{ credentials_replaced, "accept a sign-in instead of credentials", .field = "signIn", .binding = "security" },
-	{ sign_in_lacking, "no longer require a sign-in", .field = "signIn" },
+	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_WARNS, .field = "hidden", .advice = &set_hidden },
+	{ credentials_lacking, "need no credentials", CREDENTIALS | GUARD_WARNS, .field = "open", .binding = "security", .advice = &set_open },
+	{ credentials_replaced, "accept a sign-in instead of credentials", CREDENTIALS, .field = "signIn", .binding = "security", .advice = &set_sign_in },
+	{ sign_in_lacking, "no longer require a sign-in", ACCESS, .field = "signIn", .advice = &set_sign_in },
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
-	{ named_scope_lacking, "lose a required scope", GUARD_WARNS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
-	{ scopes_lacking, "lose a required scope", GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
-	{ securities_lacking, "accept other credentials", GUARD_WARNS, .field = "security", .binding = "security" },
-	{ own_ranges_lacking, "admit other addresses", GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges" },
-	{ fixed_response_lacking, "lose its fixed response", GUARD_WARNS, .field = "respond", .binding = "respond" },
+	{ named_scope_lacking, "lose a required scope", CREDENTIALS | GUARD_WARNS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
+	{ scopes_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
+	{ securities_lacking, "accept other credentials", CREDENTIALS | GUARD_WARNS, .field = "security", .binding = "security", .advice = &set_security },
+	{ own_ranges_lacking, "admit other addresses", ACCESS | GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_ranges },
+	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_WARNS, .field = "respond", .binding = "respond", .advice = &set_respond },
 	{ request_header_lacking, "lose a rule for a request header", GUARD_WARNS, .field = "headers", .member = "request", .binding = "headers" },
-	{ scheme_lacking, "accept other credentials", GUARD_IN_SECURITY, .key = "security" },
-	{ claim_lacking, "admit callers with other claims", GUARD_WARNS, .field = "claims" },
-	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security", .binding = "security" },
+	{ scheme_lacking, "accept other credentials", CREDENTIALS | GUARD_IN_SECURITY, .key = "security", .advice = &set_security },
+	{ claim_lacking, "admit callers with other claims", CREDENTIALS | GUARD_WARNS, .field = "claims", .advice = &set_claims },
+	{ further_credentials_lacking, "need only a client certificate", CREDENTIALS, .key = "x-wso2-application-security", .binding = "security", .advice = &set_security },
 	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
 	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
 	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
-	{ limit_lacking, "lose a rate limit", GUARD_WARNS, .field = "rateLimits" },
+	{ limit_lacking, "lose a rate limit", GUARD_WARNS, .field = "rateLimits", .advice = &set_limits },
 	{ tier_lacking, "lose its throttling tier", .key = "x-wso2-throttling-tier" },
 	{ body_size_lacking, "accept larger bodies", GUARD_WARNS | GUARD_OF_BODY, .field = "maxBodySize" },
 	{ request_validation_lacking, "accept invalid requests", .field = "validation", .member = "requests" },
@@ -382,6 +397,11 @@ static const struct guard guards[] = {
 	{ root_limit_lacking, "lose a rate limit", .key = "x-apim-rate-limits" },
 };
 /* clang-format on */
+
+const struct guard *guard_at(size_t i)
+{
+	return i < ARRAY_LEN(guards) ? &guards[i] : NULL;
+}
 
 const struct guard *guard_next_weakened(const struct guard_pair *pair, const struct guard *previous)
 {

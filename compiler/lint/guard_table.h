@@ -23,6 +23,18 @@ enum guard_flag {
 	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */
 	GUARD_IS_SCOPE = 1 << 3,
 	GUARD_OF_BODY = 1 << 4, /* a HEAD, which has no bodies, does not need that of its GET */
+	/* It decides whether a call may reach the backend at all. A narrower route without it is
+	 * refused, and no call falls through to a route that lacks it. access_is_stricter
+	 * (gateway/core/contract/stricter.h) compares the same guards. */
+	GUARD_OF_ACCESS = 1 << 5,
+	GUARD_OF_CREDENTIALS = 1 << 6, /* a policy that closes an open operation may add it */
+};
+
+/* How a route keeps a guard, or drops it on purpose. */
+struct guard_advice {
+	const char *field;
+	const char *example;   /* of a value that keeps the guard, if no rule has one to copy */
+	const char *exception; /* the value that drops it */
 };
 
 struct guard {
@@ -35,7 +47,13 @@ struct guard {
 	const char *key;    /* if there is no field: the operation's key in the document */
 	/* The field of a rule that makes the guard an error to bypass (lint/bypass.h), or NULL. */
 	const char *binding;
+	/* NULL if a narrower route may lack the guard without a message. Otherwise that is an
+	 * error with GUARD_OF_ACCESS, and a warning without it. */
+	const struct guard_advice *advice;
 };
+
+/* Returns row i of the table, or NULL after the last. */
+const struct guard *guard_at(size_t i);
 
 /* Returns the first guard of `strict` that `lax` lacks or has in a weaker form, or NULL. */
 const struct guard *guard_find_weakened(const struct guard_pair *pair);

@@ -5,24 +5,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* A field of a route that sets a guard. */
-struct guard_field {
-	const char *name;
-	const char *example;   /* of a value that keeps the guard, if no rule has one to copy */
-	const char *exception; /* the value that drops the guard on purpose */
-};
-
-static const struct guard_field guard_fields[] = {
-	{ "hidden", "true", "false" },
-	{ "open", "false", "true" },
-	{ "signIn", "true", "false" },
-	{ "security", "[NAME]", "[OTHER]" },
-	{ "scopes", "[SCOPE]", "[]" },
-	{ "claims", "{NAME: [VALUE]}", "{}" },
-	{ "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" },
-	{ "respond", "{status: STATUS}", "{}" },
-};
-
 const struct model_operation *operation_removed(
 	const struct model *m, enum method method, const char *template)
 {
@@ -38,23 +20,10 @@ const struct model_operation *operation_removed(
 	return op;
 }
 
-/* Returns the field with which a route sets the guard, or NULL if it is another kind of guard. */
-static const struct guard_field *field_of(const struct guard *g)
-{
-	const char *name = g->field ? g->field : g->binding;
-
-	if (!name && g->flags & GUARD_IN_SECURITY)
-		name = "security";
-	for (size_t i = 0; i < ARRAY_LEN(guard_fields); i++)
-		if (str_eq(guard_fields[i].name, name))
-			return &guard_fields[i];
-	return NULL;
-}
-
 const char *loss_find(const struct guard_pair *pair)
 {
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));)
-		if (field_of(g))
+		if (g->flags & GUARD_OF_ACCESS)
 			return g->find_lacking(pair);
 	return NULL;
 }
@@ -99,10 +68,7 @@ static const char *list_add(struct arena *a, const char *list, const char *word,
  * policy must not make an API invalid. */
 static bool loss_is_by_policy(const struct guard_pair *pair, const struct guard *g)
 {
-	const bool needs_credentials = str_eq(g->binding, "security") ||
-				       g->flags & GUARD_IN_SECURITY || str_eq(g->field, "claims");
-
-	if (!needs_credentials)
+	if (!(g->flags & GUARD_OF_CREDENTIALS))
 		return false;
 	if (!pair->lax->secured)
 		return !security_is_required(pair->strict_model, pair->strict);
@@ -114,20 +80,21 @@ const char *loss_describe(const struct guard_pair *pair, const char *relation)
 {
 	struct reader *r = &pair->lax_model->reader;
 	const char *lacking = NULL, *keeping = NULL, *dropping = NULL;
-	bool is_listed[ARRAY_LEN(guard_fields)] = { 0 };
+	struct vec listed = { 0 };
 
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
-		const struct guard_field *f = field_of(g);
+		const struct guard_advice *f = g->advice;
 
-		if (!f || is_listed[f - guard_fields] || field_is_stated(pair, f->name) ||
-			loss_is_by_policy(pair, g))
+		if (!(g->flags & GUARD_OF_ACCESS) || vec_has_str(&listed, f->field) ||
+			field_is_stated(pair, f->field) || loss_is_by_policy(pair, g))
 			continue;
-		is_listed[f - guard_fields] = true;
+		vec_add(r->a, &listed, arena_dup(r->a, f->field));
 		lacking = list_add(r->a, lacking, " and ", g->find_lacking(pair));
 		keeping = list_add(r->a, keeping, ", ",
-			arena_printf(r->a, "%s: %s", f->name, value_of(pair, f->name, f->example)));
+			arena_printf(
+				r->a, "%s: %s", f->field, value_of(pair, f->field, f->example)));
 		dropping = list_add(
-			r->a, dropping, ", ", arena_printf(r->a, "%s: %s", f->name, f->exception));
+			r->a, dropping, ", ", arena_printf(r->a, "%s: %s", f->field, f->exception));
 	}
 	if (!lacking)
 		return NULL;
@@ -141,12 +108,16 @@ void loss_warn(const struct guard_pair *pair, const char *relation)
 	struct reader *r = &pair->lax_model->reader;
 	const struct model_rule *headers = guard_find_rule(pair->strict, "headers", NULL);
 
-	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));)
-		if (str_eq(g->field, "rateLimits") && !field_is_stated(pair, g->field))
-			reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, g->field),
-				"lacks %s of %s, %s; add rateLimits: %s to this route, or make it an exception with rateLimits: []",
-				g->find_lacking(pair), operation_describe(r->a, pair->strict),
-				relation, value_of(pair, g->field, "[NAME]"));
+	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
+		const struct guard_advice *f = g->advice;
+
+		if (!f || g->flags & GUARD_OF_ACCESS || field_is_stated(pair, f->field))
+			continue;
+		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, f->field),
+			"lacks %s of %s, %s; add %s: %s to this route, or make it an exception with %s: %s",
+			g->find_lacking(pair), operation_describe(r->a, pair->strict), relation,
+			f->field, value_of(pair, f->field, f->example), f->field, f->exception);
+	}
 	if (headers && json_first(json_get(headers->place.at, "headers")) &&
 		!operation_has_rule(pair->lax, headers) && !field_is_stated(pair, "headers"))
 		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, "headers"),

@@ -1,6 +1,5 @@
 /* Compares the guards of a route with those of another route or operation, by the table of guards.
- * For routes, only credentials, scopes, claims, sign-in, addresses, `hidden` and `respond` decide
- * where a call may go. */
+ * For routes, only the rows with GUARD_OF_ACCESS decide where a call may go. */
 #ifndef COMPILER_ROUTE_LOSS_H
 #define COMPILER_ROUTE_LOSS_H
 
