@@ -209,6 +209,6 @@ void limits_drop_built_in(
 	if (m->has_default_limits)
 		api->replaces_default_limits =
 			is_caller_limit_built_in && is_address_limit_built_in;
-	api->skips_caller_limit = m->is_stub && is_caller_limit_built_in;
-	api->skips_address_limit = m->is_stub && is_address_limit_built_in;
+	api->skips_caller_limit &= is_caller_limit_built_in;
+	api->skips_address_limit &= is_address_limit_built_in;
 }

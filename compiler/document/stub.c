@@ -1,8 +1,9 @@
 #include "compiler/document/stub.h"
 
 #include "compiler/openapi/model.h"
-#include "compiler/setting/row.h"
+#include "compiler/setting/setting.h"
 #include "compiler/setting/value.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 char *stub_text(struct arena *a, const char *api)
@@ -14,10 +15,24 @@ char *stub_text(struct arena *a, const char *api)
 			api));
 }
 
+static void default_apply(const struct setting *stub, const struct setting_row *row)
+{
+	const char *text = row->defaults.without_document;
+	struct setting s = *stub;
+
+	if (row->defaults.apply_without_document) {
+		row->defaults.apply_without_document(s.m);
+		return;
+	}
+	if (row->flag > 0 || row->traffic_flag > 0)
+		s.p.at = json_boolean(s.r->a, str_eq(text, "true"));
+	else
+		s.p.at = json_string(s.r->a, text);
+	setting_read(row, &s);
+}
+
 void stub_read(const struct setting *s)
 {
-	struct contract_api *api = &s->m->contract;
-
 	if (!value_flag(s->r, s->p))
 		return;
 	if (json_first(json_get(s->r->root, "paths"))) {
@@ -29,9 +44,9 @@ void stub_read(const struct setting *s)
 	/* Nobody has written the stub, so messages name neither it nor its lines. */
 	s->r->document = "";
 	s->r->lines = NULL;
-	api->has_only_routes = true;
+	s->m->contract.has_only_routes = true;
 	/* The defaults for documents would break ordinary web applications. */
-	api->errors = ERRORS_PROBLEM;
-	api->allows_encoded_slashes = true;
-	api->allows_encoded_semicolons = true;
+	for (size_t i = 0; i < s->m->n_settings; i++)
+		if (s->m->settings[i].defaults.without_document)
+			default_apply(s, &s->m->settings[i]);
 }

@@ -495,19 +495,15 @@ void describe_validation(const struct line_writer *w, const struct setting_row *
 /* Adds the defaults of an API without a document, unless a field or a policy replaces them. */
 static void stub_defaults_add(const struct line_writer *w)
 {
-	static const struct {
-		const char *setting;
-		const char *value;
-	} defaults[] = { { "x-apim-errors", "problem" }, { "x-apim-encoded-slashes", "true" },
-		{ "x-apim-encoded-semicolons", "true" } };
 	struct model *m = w->subject->m;
 
-	for (size_t i = 0; m->is_stub && i < ARRAY_LEN(defaults); i++) {
-		const struct setting_row *row = setting_row_get(m, defaults[i].setting);
+	for (size_t i = 0; m->is_stub && i < m->n_settings; i++) {
+		const struct setting_row *row = &m->settings[i];
+		const char *value = row->defaults.without_document;
 
-		if (!setting_merge(m, NULL, row).value)
-			line_add(
-				w, row->field, defaults[i].value, "the default without a document");
+		if (value && !row->defaults.apply_without_document &&
+			!setting_merge(m, NULL, row).value)
+			line_add(w, row->field, value, "the default without a document");
 	}
 }
 

@@ -108,6 +108,7 @@ struct model_parameter {
 /* One rule of spec.operations, for one document. */
 struct model_rule {
 	struct place place;
+	struct vec rows; /* struct setting_row *: those of the settings that it has */
 	/* The forms of its `match`; NULL: another form. */
 	const char *operation_id;
 	const char *shape; /* "GET /items/{}" */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "compiler/setting/row.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -102,38 +103,42 @@ static const char *name_of(struct arena *a, const struct model_route *route)
 	return name;
 }
 
-/* Refuses and removes the fields of an open route that need credentials. */
-static void open_route_check(struct reader *r, struct place p, struct json *settings)
+/* Refuses a field that only a rule may have, and removes it from the route's settings. */
+static void rule_field_refuse(
+	struct reader *r, struct place p, struct json *settings, const char *field)
 {
-	static const char *const fields[] = { "security", "scopes", "claims" };
-
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
-		if (json_is_true(json_get(settings, "open")) &&
-			json_first(json_get(settings, fields[i]))) {
-			reader_refuse(r, "InvalidRoute", place_get(r, p, fields[i]),
-				"cannot be checked, because the route is open; remove this field, or open: true");
-			json_remove(settings, fields[i]);
-		}
+	if (!json_get(settings, field))
+		return;
+	reader_refuse(r, "InvalidRoute", place_get(r, p, field),
+		"is not a field of routes; remove it, or move it to a rule in spec.operations");
+	json_remove(settings, field);
 }
 
 /* Makes the route's settings a rule, and checks them. */
 static void settings_read(struct model *m, struct place p, struct model_route *route)
 {
-	static const char *const only_in_rules[] = { "match", "optional", "tool" };
 	struct reader *r = &m->reader;
 	struct json *settings = json_dup(r->a, p.at);
+	const bool is_open = json_is_true(json_get(settings, "open"));
 
 	json_remove(settings, "path");
 	json_remove(settings, "methods");
-	for (size_t i = 0; i < ARRAY_LEN(only_in_rules); i++)
-		if (json_get(settings, only_in_rules[i])) {
-			reader_refuse(r, "InvalidRoute", place_get(r, p, only_in_rules[i]),
-				"is not a field of routes; remove it, or move it to a rule in spec.operations");
-			json_remove(settings, only_in_rules[i]);
+	rule_field_refuse(r, p, settings, "match");
+	rule_field_refuse(r, p, settings, "optional");
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
+		row++) {
+		if (row->levels & SETTING_NOT_IN_ROUTE)
+			rule_field_refuse(r, p, settings, row->field);
+		if (is_open && row->levels & SETTING_NEEDS_CREDENTIALS &&
+			json_first(json_get(settings, row->field))) {
+			reader_refuse(r, "InvalidRoute", place_get(r, p, row->field),
+				"cannot be checked, because the route is open; remove this field, or open: true");
+			json_remove(settings, row->field);
 		}
-	open_route_check(r, p, settings);
-	route->rule = (struct model_rule){ p, .is_route = true };
-	route->rule.place.at = settings;
+	}
+	p.at = settings;
+	rule_init(m, &route->rule, p);
+	route->rule.is_route = true;
 	rule_check_settings(m, &route->rule);
 }
 

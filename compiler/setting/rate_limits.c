@@ -7,6 +7,12 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+void rate_limits_skip_built_in(struct model *m)
+{
+	m->contract.skips_caller_limit = true;
+	m->contract.skips_address_limit = true;
+}
+
 bool rate_limits_contain(const struct tiers *list, const char *name)
 {
 	for (size_t i = 0; i < list->n; i++)

@@ -32,6 +32,17 @@ enum {
 	/* The setting matters even for a hidden operation, because it locates that operation at the
 	 * backend, where other calls must not reach it. */
 	SETTING_APPLIES_IF_HIDDEN = 1 << 7,
+	/* The value is checked against a caller's credentials, so an open route cannot have it. */
+	SETTING_NEEDS_CREDENTIALS = 1 << 8,
+	/* Each value may admit further callers, so a rule for a tag or a prefix cannot have it. */
+	SETTING_OPENS = 1 << 9,
+	SETTING_OPENS_IF_TRUE = 1 << 10, /* the same, but only for the value true */
+	/* The setting keeps all calls from the backend, so a rule for "*" beats a route's value. */
+	SETTING_CLOSES = 1 << 11,
+	SETTING_FOR_ONE_PATH = 1 << 12, /* no value fits the operations of several paths */
+	SETTING_NOT_IN_ROUTE = 1 << 13, /* although a rule may have the field */
+	/* The audit of `apictl explain` lists the setting in its column `traffic`. */
+	SETTING_OF_TRAFFIC = 1 << 14,
 };
 
 /* How two sources of a setting are combined. */
@@ -71,8 +82,18 @@ struct setting_pair {
 	bool has_two_authors; /* an API and a policy, or two policies */
 };
 
+/* The defaults of a setting for which it matters whether the API has a document. Each is a value of
+ * the field, such as "true" or "problem". */
+struct setting_defaults {
+	const char *with_document;
+	const char *without_document;
+	/* Sets the default without a document if no value of the field expresses it, and is
+	 * otherwise NULL. Both texts then describe the defaults in words. */
+	void (*apply_without_document)(struct model *m);
+};
+
 /* One setting. Code that walks the table never compares a row's name: whatever is special about a
- * setting is one of the functions here. Each of them may be NULL. */
+ * setting is a flag or one of the functions here. Each function may be NULL. */
 struct setting_row {
 	const char *name;    /* of the extension */
 	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
@@ -93,6 +114,7 @@ struct setting_row {
 	size_t traffic_flag; /* the same in struct contract_traffic */
 	/* Describes what breaks for callers if the flag is turned off, or NULL. */
 	const char *if_turned_off;
+	struct setting_defaults defaults; /* empty if a document makes no difference */
 
 	/* ---- why a level is missing ---- */
 

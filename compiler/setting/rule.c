@@ -53,16 +53,28 @@ bool rule_configures_tool(const struct model_rule *rule)
 	       json_get(tool, "description");
 }
 
+/* Returns whether the rule's value for this setting may admit further callers. */
+static bool value_opens(const struct model_rule *rule, const struct setting_row *row)
+{
+	if (row->levels & SETTING_OPENS_IF_TRUE)
+		return json_is_true(json_get(rule->place.at, row->field));
+	return row->levels & SETTING_OPENS;
+}
+
 const char *rule_find_narrow_field(const struct model_rule *rule)
 {
-	static const char *const fields[] = { "security", "signIn", "backendPath" };
-
-	if (json_is_true(json_get(rule->place.at, "open")))
-		return "open";
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
-		if (json_get(rule->place.at, fields[i]))
-			return fields[i];
+	vec_foreach (const struct setting_row *, row, &rule->rows)
+		if (value_opens(rule, row) || row->levels & SETTING_FOR_ONE_PATH)
+			return row->field;
 	return rule_configures_tool(rule) ? "tool" : NULL;
+}
+
+void rule_init(const struct model *m, struct model_rule *rule, struct place p)
+{
+	*rule = (struct model_rule){ .place = p };
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings; row++)
+		if (row->field && json_get(p.at, row->field))
+			vec_add(m->reader.a, &rule->rows, (void *)(uintptr_t)row);
 }
 
 /* Reads which operations a rule selects. Users write a string. An object comes from rules_resolve,
@@ -121,25 +133,26 @@ const char *rule_group_kind(const struct model_rule *rule)
 /* Refuses the fields that replace credentials if the rule matches by tag or by prefix. */
 static void group_check(struct reader *r, const struct model_rule *rule)
 {
-	static const char *const fields[] = { "signIn", "security" };
-	const struct place open = place_get(r, rule->place, "open");
 	const char *kind = rule_group_kind(rule);
 	const char *remedy = rule->prefix ? "set it in a route, write one rule for each operation"
 					  : "write one rule for each operation";
 
 	if (!kind)
 		return;
-	if (json_is_true(open.at))
-		reader_refuse(r, "InvalidRule", open,
-			"cannot be used with a %s, because a new operation with that %s would be open, too; "
-			"%s, or match \"*\" to open all",
-			kind, kind, remedy);
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
-		if (json_get(rule->place.at, fields[i]))
-			reader_refuse(r, "InvalidRule", place_get(r, rule->place, fields[i]),
+	vec_foreach (const struct setting_row *, row, &rule->rows) {
+		const struct place p = place_get(r, rule->place, row->field);
+
+		if (row->levels & SETTING_OPENS)
+			reader_refuse(r, "InvalidRule", p,
 				"cannot be used with a %s, because it would change who may call a new operation with that %s, too; "
 				"%s, or match \"*\"",
 				kind, kind, remedy);
+		else if (value_opens(rule, row))
+			reader_refuse(r, "InvalidRule", p,
+				"cannot be used with a %s, because a new operation with that %s would be open, too; "
+				"%s, or match \"*\" to open all",
+				kind, kind, remedy);
+	}
 }
 
 static void member_refuse(struct model *m, const struct model_rule *rule, struct place p)
@@ -156,13 +169,11 @@ static void member_refuse(struct model *m, const struct model_rule *rule, struct
  * a rule that matches nothing. */
 static void need_raise(struct model *m, const struct model_rule *rule)
 {
-	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings; row++)
-		if (row->field && json_get(rule->place.at, row->field))
-			stage_need_raise(&m->need,
-				row->in_rules_since > 0 ? row->in_rules_since : row->since,
-				place_settle(
-					&m->reader, place_get(&m->reader, rule->place, row->field))
-					.path);
+	vec_foreach (const struct setting_row *, row, &rule->rows)
+		stage_need_raise(&m->need,
+			row->in_rules_since > 0 ? row->in_rules_since : row->since,
+			place_settle(&m->reader, place_get(&m->reader, rule->place, row->field))
+				.path);
 }
 
 void rule_check_settings(struct model *m, const struct model_rule *rule)
@@ -203,7 +214,7 @@ void rules_read(struct model *m)
 	json_foreach (v, list.at) {
 		struct model_rule *rule = arena_alloc(r->a, sizeof(*rule));
 
-		rule->place = place_element(r, list, i++, v);
+		rule_init(m, rule, place_element(r, list, i++, v));
 		vec_add(r->a, &m->rules, rule);
 		if (!json_is_object(v))
 			reader_refuse(r, "InvalidRule", rule->place,
@@ -239,8 +250,10 @@ static bool list_has(const struct json *list, const char *text)
 
 bool rule_opens(const struct model_rule *rule)
 {
-	return json_is_true(json_get(rule->place.at, "open")) ||
-	       json_get(rule->place.at, "signIn") || json_get(rule->place.at, "security");
+	vec_foreach (const struct setting_row *, row, &rule->rows)
+		if (value_opens(rule, row))
+			return true;
+	return false;
 }
 
 /* Links a rule and an operation that it matches. A rule must not open several operations through a

@@ -30,6 +30,9 @@ const char *rule_route_text(struct arena *a, enum method method, const char *tem
  * gateway's credentials, and the other skips the service. */
 bool rule_opens(const struct model_rule *rule);
 
+/* Makes the object at p a rule that matches nothing yet. */
+void rule_init(const struct model *m, struct model_rule *rule, struct place p);
+
 /* Checks the names and the combination of the settings of a rule or a route. */
 void rule_check_settings(struct model *m, const struct model_rule *rule);
 

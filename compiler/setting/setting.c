@@ -138,20 +138,38 @@ static bool route_is_opened(const struct model_operation *op)
 	return is_open;
 }
 
+static bool rule_needs_credentials(const struct model_rule *rule)
+{
+	vec_foreach (const struct setting_row *, row, &rule->rows)
+		if (row->levels & SETTING_NEEDS_CREDENTIALS &&
+			json_first(json_get(rule->place.at, row->field)))
+			return true;
+	return false;
+}
+
+/* Returns the SETTING_* flags of a field that the rule has. */
+static unsigned int field_flags(const struct model_rule *rule, const char *field)
+{
+	vec_foreach (const struct setting_row *, row, &rule->rows)
+		if (str_eq(row->field, field))
+			return row->levels;
+	return 0;
+}
+
 enum rule_rank setting_rule_rank(
 	const struct model_operation *op, const struct model_rule *rule, const char *field)
 {
-	static const char *const need_credentials[] = { "security", "scopes", "claims" };
-
-	if (!op->route || !rule->is_for_all || str_eq(field, "respond") || str_eq(field, "hidden"))
+	if (!op->route || !rule->is_for_all)
 		return RULE_IN_ORDER;
-	const struct json *own = op->route->rule.place.at;
+	const unsigned int flags = field_flags(rule, field);
 
-	for (size_t i = 0; i < ARRAY_LEN(need_credentials); i++)
-		if ((str_eq(field, need_credentials[i]) && route_is_opened(op)) ||
-			(str_eq(field, "open") && json_first(json_get(own, need_credentials[i]))))
-			return RULE_IGNORED;
-	return json_get(own, field) ? RULE_BELOW_ROUTE : RULE_IN_ORDER;
+	if (flags & SETTING_CLOSES)
+		return RULE_IN_ORDER;
+	if (flags & SETTING_NEEDS_CREDENTIALS && route_is_opened(op))
+		return RULE_IGNORED;
+	if (flags & SETTING_OPENS_IF_TRUE && rule_needs_credentials(&op->route->rule))
+		return RULE_IGNORED;
+	return json_get(op->route->rule.place.at, field) ? RULE_BELOW_ROUTE : RULE_IN_ORDER;
 }
 
 /* Adds the operation's rules of one rank, backwards because the last one takes precedence. */

@@ -232,7 +232,7 @@ spec:
                   type: array
                   description: >-
                     The names of the RateLimitings to apply, which must have type advance. They replace the built-in Default and
-                    Unauthenticated tiers.
+                    Unauthenticated tiers. Defaults to the built-in limit with a document, and to no limit without one.
                   maxItems: 4
                   items: {type: string}
                 validation:
@@ -292,15 +292,15 @@ spec:
                   enum: [wso2, problem]
                   description: >-
                     The format of the gateway's own errors. The problem format follows RFC 9457, and reports backend failures as
-                    502, 503 or 504. Defaults to wso2.
+                    502, 503 or 504. Defaults to wso2 with a document, and to problem without one.
                 errorBody:
                   type: string
                   maxLength: 2048
                   description: >-
                     A JSON template for the gateway's own errors, which takes precedence over the field errors. By default, there
                     is no template.
-                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
-                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
+                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false with a document, and to true without one."}
+                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false with a document, and to true without one."}
                 mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                 preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
                 rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}

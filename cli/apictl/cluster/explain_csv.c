@@ -1,6 +1,7 @@
 #include "cli/apictl/cluster/explain_csv.h"
 
 #include "cli/apictl/cluster/view.h"
+#include "compiler/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/csv.h"
 #include "lib/base/str.h"
@@ -27,16 +28,12 @@ static void cell_extend(
  * can make them. */
 static struct json *traffic_describe(struct arena *a, const struct json *op)
 {
-	static const char *const names[] = { "backend", "retries", "retryOn", "sourceRanges",
-		"respond", "circuitBreaker", "mergeSlashes", "cors", "headers", "compression",
-		"forwardToken", "preserveHost", "rewriteCookiePaths", "responseCache",
-		"x-wso2-response-cache" };
 	struct json *texts = json_array(a);
 
 	json_foreach (line, json_get(op, "settings")) {
 		const char *name = json_get_str(line, "name");
 
-		if (str_is_among(name, names, ARRAY_LEN(names)))
+		if (str_eq(name, "backend") || extension_is_of_traffic(name))
 			json_add_str(a, texts,
 				arena_printf(a, "%s %s", name, json_get_str(line, "value")));
 	}

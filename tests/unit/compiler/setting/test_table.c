@@ -14,6 +14,8 @@
 #define API_CRD "deploy/crds/apis.yaml"
 #define TABLE_MARK "<!-- make golden-update writes the table of: "
 #define COPY_MARK "# make golden-update copies the other settings from "
+#define DEFAULT_MARK "Defaults to "
+#define DEFAULTS_HEAD "| Setting | Without a document | With a document |\n|---|---|---|\n"
 
 enum {
 	SPEC_INDENT = 16,
@@ -104,17 +106,40 @@ static const char *items_generate(
 	{
 		if (row->field && row->levels & 1U << EXTENSION_AT_OPERATION &&
 			!property_find(a, by_hand, RULE_INDENT, row->field) &&
-			!str_eq(row->field, "tool")) /* routes are never tools */
+			!(row->levels & SETTING_NOT_IN_ROUTE))
 			property_copy(&s, RULE_INDENT, source, indent, row->field);
 	}
 	str_add(&s, items_skip(generated));
 	return s.ptr;
 }
 
+/* Returns the CRD with both defaults of a row in the description of its field. */
+static const char *defaults_generate(
+	struct arena *a, const char *crd, const struct setting_row *row)
+{
+	const char *field = property_find(a, crd, SPEC_INDENT, row->field);
+	struct str schema;
+
+	str_init(&schema, a, JSON_MAX_TEXT);
+	property_copy(&schema, SPEC_INDENT, crd, SPEC_INDENT, row->field);
+	if (!strstr(schema.ptr, DEFAULT_MARK))
+		fail_msg("add \"" DEFAULT_MARK "X.\" to the description of %s", row->field);
+	const char *old = strstr(field, DEFAULT_MARK);
+
+	return arena_printf(a, "%.*s" DEFAULT_MARK "%s with a document, and to %s without one%s",
+		(int)(old - crd), crd, row->defaults.with_document, row->defaults.without_document,
+		strchr(old, '.'));
+}
+
 static void rules_and_routes_have_the_schemas_of_the_api(void **state)
 {
 	const char *crd = test_file(*state, API_CRD, NULL);
 
+	rows_foreach(row)
+	{
+		if (row->defaults.without_document)
+			crd = defaults_generate(*state, crd, row);
+	}
 	crd = items_generate(*state, crd, "operations", crd, SPEC_INDENT);
 	golden_file(*state, API_CRD,
 		items_generate(*state, crd, "routes",
@@ -269,6 +294,25 @@ static const char *later_version(
 	return version > row->since ? arena_printf(a, ", %d in a %s", version, level) : "";
 }
 
+static void defaults_table_write(struct arena *a, const struct json *spec, const struct json *homes)
+{
+	static const char path[] = "docs/reference/routes.md";
+	struct str s = head_of(a, path, DEFAULTS_HEAD);
+
+	rows_foreach(row)
+	{
+		const char *quote = row->defaults.apply_without_document ? "" : "`";
+
+		if (row->defaults.without_document)
+			str_addf(&s, "| [`%s`](%s) | %s%s%s | %s%s%s |\n", row->field,
+				home_of(homes, spec, row->field), quote,
+				row->defaults.without_document, quote, quote,
+				row->defaults.with_document, quote);
+	}
+	str_add(&s, strstr(strstr(test_file(a, path, NULL), DEFAULTS_HEAD), "\n\n") + 1);
+	golden_file(a, path, s.ptr);
+}
+
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
@@ -286,6 +330,7 @@ static void the_manual_has_each_setting(void **state)
 
 	for (size_t i = 0; i < ARRAY_LEN(pages); i++)
 		page_tables_write(*state, pages[i], spec, homes);
+	defaults_table_write(*state, spec, homes);
 	str_add(&s,
 		"| Field | Extension | Extension's place | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|---|\n");
 	rows_foreach(row)
