@@ -194,6 +194,8 @@ static const struct setting_row extensions[] = {
 	  .in_rules_since = 9, .in_policies_since = 9, .describe = describe_retry_on, .find_obstacle = obstacle_of_retry_on },
 	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size,
 	  .compare_operations = diff_body_size },
+	{ "x-apim-buffer-requests", ROOT | OPERATION | TRAFFIC, DIFF_WARNS, .since = 10, .field = "bufferRequests", TRAFFIC_FLAG(buffers_requests),
+	  .not_in_policy = BY_AUTHOR, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-hidden", OPERATION | SETTING_CLOSES, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden,
 	  .describe = describe_elsewhere, ONLY_IN_RULES },
 	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4,

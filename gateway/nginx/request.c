@@ -288,6 +288,7 @@ static const struct {
 	{ request_run_hooks, true },
 	{ request_validate_hooked, true },
 	{ meter_measure_request, false },
+	{ body_await_length, false },
 	{ upstream_await_body, false },
 	{ upstream_select, false },
 	{ request_choose_location, false },

@@ -79,8 +79,12 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (r->err_status < NGX_HTTP_BAD_REQUEST)
 		return NGX_OK;
+	const enum refusal_id refusal = error_refusal(r, ctx);
+
+	if (refusal == REFUSAL_BODY_TOO_LARGE && !ctx->error_description)
+		ctx->error_description = body_size_advice(ctx);
 	v = arena_alloc(ctx->arena, sizeof(*v));
-	fault_describe(ctx->arena, error_refusal(r, ctx), ctx->error_description, v);
+	fault_describe(ctx->arena, refusal, ctx->error_description, v);
 	ctx->is_page = response_set(r, ctx, v);
 	r->err_status = (ngx_uint_t)v->status;
 	ctx->page = v->body;

@@ -316,6 +316,7 @@ struct contract_traffic {
 	/* NULL leaves CORS to the backend. Read it through operation_cors. */
 	struct contract_cors *cors;
 	bool replaces_cors; /* `cors` is a rule's, and applies instead of the API's */
+	bool buffers_requests; /* a body of unknown length is read before it is forwarded */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
 	bool forwards_by_default; /* only a policy's default asks for that. Never written */

@@ -199,6 +199,7 @@ static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 	{ "requestHeaders", ROW_POINTER, ONE(in request_headers), .form = &request_headers_form }, \
 	{ "responseHeaders", ROW_POINTER, ONE(in response_headers), .form = &response_headers_form }, \
 	{ "cacheSeconds", ROW_NUMBER, ONE(in cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) }, \
+	{ "bufferRequests", ROW_FLAG, ONE(in buffers_requests) }, \
 	{ "compression", ROW_FLAG, ONE(in compresses) }, \
 	{ "forwardToken", ROW_FLAG, ONE(in forwards_token) }, \
 	{ "preserveHost", ROW_FLAG, ONE(in preserves_host) }, \

@@ -16,6 +16,7 @@ enum {
 	UNCOUNTED_BYTES = 16 * 1024, /* a small body never waits: nginx's own buffers are larger */
 	MAX_WAIT_MS = 10 * 1000,     /* for memory, all pauses of a body together */
 	RETRY_MS = 10,		     /* another worker may have returned memory */
+	MAX_BUFFERED_BYTES = 8 * 1024 * 1024, /* for `bufferRequests` */
 };
 
 static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bodies first */
@@ -40,6 +41,7 @@ struct body_state {
 	size_t held;	  /* bytes outside of blocks */
 	ngx_event_t *progress;
 	size_t progress_bytes; /* at its last check */
+	bool is_for_length;    /* it is read only because the backend needs its length */
 
 	/* While it waits for memory. */
 	struct ctx *ctx; /* NULL: it does not */
@@ -545,4 +547,30 @@ ngx_int_t body_wait_if_room(struct ctx *ctx)
 	if ((n > UNCOUNTED_BYTES && !ngx_queue_empty(&paused)) || !buffer_reserve(ctx, b, n))
 		return NGX_OK;
 	return body_read(ctx, n);
+}
+
+ngx_int_t body_await_length(ngx_http_request_t *r, struct apim *m UNUSED, struct ctx *ctx)
+{
+	const struct contract_operation *op = ctx->verdict.operation;
+	size_t max_bytes = MAX_BUFFERED_BYTES;
+
+	if (!r->headers_in.chunked || !op || !op->traffic->buffers_requests || ctx->is_read ||
+		ctx->is_grpc || ctx->is_websocket)
+		return NGX_OK;
+	if (op->max_body_bytes > 0)
+		max_bytes = ngx_min(max_bytes, (size_t)op->max_body_bytes);
+	state_of(ctx)->is_for_length = true;
+	body_expect(ctx, &state_of(ctx)->request_body, max_bytes);
+	return body_read(ctx, max_bytes);
+}
+
+const char *body_size_advice(const struct ctx *ctx)
+{
+	const struct body_state *s = ctx->features[FEATURE_BODY];
+
+	if (!s || !s->is_for_length)
+		return NULL;
+	return arena_printf(ctx->arena,
+		"A body of unknown length is limited to %zu bytes. Send its length in Content-Length",
+		s->max_bytes);
 }

@@ -1,5 +1,6 @@
 /* Holds bodies in memory. A request's body is read in full if it is validated, if a hook needs it,
- * or if it is small and its call may be retried. All other bodies are streamed. */
+ * if the backend needs its length, or if it is small and its call may be retried. All other bodies
+ * are streamed. */
 #ifndef GATEWAY_NGINX_BODY_BODY_H
 #define GATEWAY_NGINX_BODY_BODY_H
 
@@ -25,6 +26,13 @@ ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 /* Works like body_wait for a body of declared length, but reserves all of its memory first. Returns
  * NGX_OK and leaves the body unread if there is no room. */
 ngx_int_t body_wait_if_room(struct ctx *ctx);
+
+/* Implements `bufferRequests` as a step of request.c: reads a body of unknown length, so that the
+ * backend gets Content-Length. */
+ngx_int_t body_await_length(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
+
+/* Returns the description for a 413 if body_await_length was reading the body, or else NULL. */
+const char *body_size_advice(const struct ctx *ctx);
 
 /* Appends a chain's bytes to the buffer, up to `most` bytes in total. On failure, *ret_status is
  * the HTTP status to respond with. */

@@ -24,6 +24,7 @@ BODY_FEATURES = {
     "rewrite-request": {"root": {"x-apim-request-hook": "--! body 512 kB\nif request.body then request.body = request.body end"}},
     "read-response": {"root": {"x-apim-response-hook": RESPONSE_HOOK % "local body = response.body"}},
     "rewrite-response": {"root": {"x-apim-response-hook": RESPONSE_HOOK % 'response.body = (response.body or "") .. " "'}},
+    "buffer-requests": {"root": {"x-apim-buffer-requests": True}},
     "retries": {"root": {"x-apim-retries": 2, "x-apim-timeout-seconds": 600}},
 }
 

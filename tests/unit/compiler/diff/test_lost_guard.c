@@ -87,8 +87,8 @@ static void only_a_weaker_guard_is_refused_until_its_field_is_set(void **state U
 static void each_field_of_a_rule_is_a_guard_or_known_to_be_none(void **state UNUSED)
 {
 	static const char *const others[] = { "timeoutSeconds", "retries", "backends",
-		"backendPath", "retryOn", "compression", "responseCache", "forwardToken",
-		"preserveHost", "rewriteCookiePaths" };
+		"backendPath", "bufferRequests", "retryOn", "compression", "responseCache",
+		"forwardToken", "preserveHost", "rewriteCookiePaths" };
 	struct model m = { 0 };
 
 	extensions_attach(&m);

@@ -77,6 +77,7 @@ static const char *const values[][4] = {
 	{ "forwardToken", "true", "false", "" },
 	{ "preserveHost", "true", "false", "" },
 	{ "rewriteCookiePaths", "true", "false", "" },
+	{ "bufferRequests", "true", "false", "" },
 	{ "maxBodySize", "1Ki", "2Ki", "" },
 	{ "hidden", "true", "false", "" },
 	{ "rateLimits", "[a]", "[b]", "" },
