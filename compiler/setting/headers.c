@@ -14,6 +14,8 @@ enum {
 	MAX_CLAIM_NAME = 1024,
 	/* The first version of the gateway's settings format that can set X-Forwarded-Prefix. */
 	PREFIX_STAGE_VERSION = 3,
+	/* The first that sends X-Real-IP and X-Forwarded-Port, and lets a rule remove them. */
+	ROUTE_HEADERS_STAGE_VERSION = 10,
 };
 
 static void name_check(
@@ -216,6 +218,17 @@ static struct contract_traffic inherited_traffic(const struct setting *s)
 	return s->r->is_after_policies ? s->m->contract.traffic : *s->op->contract.traffic;
 }
 
+static void request_rules_raise_need(const struct header_rules *rules, struct stage_need *need)
+{
+	if (header_rules_set(rules, "X-Forwarded-Prefix"))
+		stage_need_raise(
+			need, PREFIX_STAGE_VERSION, "a rule for the header X-Forwarded-Prefix");
+	if (header_rules_name(rules, span_of("X-Real-IP")) ||
+		header_rules_name(rules, span_of("X-Forwarded-Port")))
+		stage_need_raise(need, ROUTE_HEADERS_STAGE_VERSION,
+			"a rule that removes X-Real-IP or X-Forwarded-Port");
+}
+
 void headers_read(const struct setting *s)
 {
 	static const char *const known[] = { "request", "response", NULL };
@@ -227,9 +240,7 @@ void headers_read(const struct setting *s)
 
 	to->request_headers = direction_read(s, "request", inherited.request_headers);
 	to->response_headers = direction_read(s, "response", inherited.response_headers);
-	if (header_rules_set(to->request_headers, "X-Forwarded-Prefix"))
-		stage_need_raise(&s->m->need, PREFIX_STAGE_VERSION,
-			"a rule for the header X-Forwarded-Prefix");
+	request_rules_raise_need(to->request_headers, &s->m->need);
 }
 
 void headers_share(struct arena *a, const struct model_operation *from, struct model_operation *to)

@@ -28,6 +28,9 @@ static bool name_is_reserved(struct span name, enum header_action action)
 	 * sets none itself. */
 	if (action == HEADER_SET_IN_REQUEST && name_is(name, "x-forwarded-prefix"))
 		return false;
+	if (action == HEADER_REMOVE_FROM_REQUEST &&
+		(name_is(name, "x-real-ip") || name_is(name, "x-forwarded-port")))
+		return false;
 	return header_is_denied(name, HEADER_BY_CLIENT) ||
 	       (action == HEADER_SET_IN_REQUEST && name_is(name, "traceparent"));
 }

@@ -1,10 +1,11 @@
 /* Prepares a request's headers for the backend. It removes the headers that only the gateway may
  * set and, if the verdict has strip_auth, the client's credentials. Then it adds the headers of
- * header rules, backend credentials and tracing. */
+ * header rules, routes, backend credentials and tracing. */
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/origin.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
@@ -105,6 +106,36 @@ static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 	return true;
 }
 
+/* Returns the port that the caller has used: that of Host, or else the scheme's default. */
+static struct span caller_port(const struct ctx *ctx)
+{
+	const ngx_table_elt_t *host = ctx->request->headers_in.host;
+	struct origin origin;
+
+	if (host && origin_parse_authority(span_of_ngx(&host->value), &origin) && origin.port > 0)
+		return span_from(span_of_ngx(&host->value), origin.host.n + 1);
+	return span_of(ctx->is_https ? "443" : "80");
+}
+
+static bool header_add_unless_removed(const struct ctx *ctx, const char *name, struct span value)
+{
+	const struct header_rules *rules = ctx->verdict.operation->traffic->request_headers;
+
+	return (rules && header_rules_replace(rules, span_of(name))) ||
+	       header_push(&ctx->request->headers_in.headers, name, value);
+}
+
+/* Adds the headers that web applications expect from a reverse proxy. Only routes get them. */
+static bool route_headers_add(const struct ctx *ctx)
+{
+	const struct verdict *v = &ctx->verdict;
+
+	if (!v->operation || !v->operation->route)
+		return true;
+	return header_add_unless_removed(ctx, "X-Real-IP", ctx->client) &&
+	       header_add_unless_removed(ctx, "X-Forwarded-Port", caller_port(ctx));
+}
+
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx, response_is_inspected(&ctx->verdict) };
@@ -116,6 +147,7 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	if (is_scanned && !headers_remove(r, "accept-encoding"))
 		return false;
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
+	       route_headers_add(ctx) &&
 	       (!needs_identity || identity_coding_add(list, &ctx->verdict)) &&
 	       backend_login_reserve(r, ctx->verdict.endpoint) &&
 	       header_add(list, "Authorization", span_of(bearer)) &&
