@@ -22,6 +22,11 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_NO_BASE_PATH] = { .status = 404, .code = 404, .reason = "no such base path" },
 	[REFUSAL_NO_PATH] = { .status = 404, .code = 404, .reason = "no such path" },
 	[REFUSAL_NO_METHOD] = { .status = 405, .code = 405, .reason = "no such method" },
+	[REFUSAL_METHOD_OVERRIDE] = { .status = 400,
+		.code = 400,
+		.reason = "method override not allowed",
+		.description = "This X-HTTP-Method-Override is not allowed here. "
+			       "Send the request with its real method" },
 	[REFUSAL_NOT_FOUND] = { .status = 404, .code = 404, .reason = "not found" },
 	[REFUSAL_METHOD_NOT_ALLOWED] = { .status = 405,
 		.code = 405,

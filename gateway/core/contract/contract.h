@@ -437,6 +437,9 @@ struct contract_path {
 	uint32_t ending;      /* enum path_ending; 0 if no "*" could take the other one */
 	unsigned int methods; /* union of enum method of the operations */
 	uint32_t hidden;      /* the same of hidden operations, which are not among them */
+	/* The methods that a POST may name in X-HTTP-Method-Override, because they have its route
+	 * and its settings. Filled by the loader. */
+	unsigned int overrides;
 	bool is_route;
 	struct contract_fallback *fallbacks;
 	size_t n_fallbacks;

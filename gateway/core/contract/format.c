@@ -153,7 +153,7 @@ static const struct row operation_rows[] = {
 	{ "traffic", ROW_REFERENCE, ONE(own_traffic),
 		INTO(operation_traffic, n_operation_traffic, "set of traffic settings") },
 	{ 0 } };
-static const struct form operation_form = { operation_rows, sizeof(OF), operation_finish };
+const struct form operation_form = { operation_rows, sizeof(OF), operation_finish };
 #undef OF
 
 #define OF struct contract_fallback

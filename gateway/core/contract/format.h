@@ -6,6 +6,7 @@
 #include "gateway/core/contract/field.h"
 
 extern const struct form contract_form;
+extern const struct form operation_form;
 extern const struct form traffic_form;
 extern const struct form endpoint_form;
 extern const struct form assertion_form;

@@ -133,7 +133,9 @@ static bool route_headers_add(const struct ctx *ctx)
 	if (!v->operation || !v->operation->route)
 		return true;
 	return header_add_unless_removed(ctx, "X-Real-IP", ctx->client) &&
-	       header_add_unless_removed(ctx, "X-Forwarded-Port", caller_port(ctx));
+	       header_add_unless_removed(ctx, "X-Forwarded-Port", caller_port(ctx)) &&
+	       header_add(&ctx->request->headers_in.headers, "X-HTTP-Method-Override",
+		       span_of(v->method_override));
 }
 
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
