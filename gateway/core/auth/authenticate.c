@@ -95,8 +95,7 @@ static enum refusal_id token_find_elsewhere(const struct decision *d, struct spa
 	if (!api->token_cookie || decision_header(d, "cookie", &cookies) == 0 ||
 		!cookie_find(cookies, api->token_cookie, true, ret) || ret->n == 0)
 		return REFUSAL_NO_CREDENTIALS;
-	if (ret->n > 2 && ret->at[0] == '"' && ret->at[ret->n - 1] == '"') /* RFC 6265, 4.1.1 */
-		*ret = (struct span){ ret->at + 1, ret->n - 2 };
+	*ret = cookie_unquote(*ret);
 	if (!cors_admits_cookie(d->a, operation_cors(api, d->verdict->operation), d->request))
 		return REFUSAL_COOKIE_ORIGIN;
 	return REFUSAL_NONE;

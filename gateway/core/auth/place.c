@@ -70,6 +70,13 @@ bool cookie_find(struct span cookies, const char *name, bool is_exact, struct sp
 	return false;
 }
 
+struct span cookie_unquote(struct span value)
+{
+	if (value.n > 2 && value.at[0] == '"' && value.at[value.n - 1] == '"')
+		return (struct span){ value.at + 1, value.n - 2 };
+	return value;
+}
+
 /* Returns the cookie's name as the document spells it. */
 static const char *key_cookie_name(const struct key_location *k)
 {
@@ -94,6 +101,24 @@ static struct span cookie_without(
 	for (struct span cookie; span_next(&cookies, ';', &cookie);)
 		if (!cookie_is_named(cookie, name, is_exact))
 			str_addf(&s, "%s%.*s", s.len > 0 ? "; " : "", (int)cookie.n, cookie.at);
+	return (struct span){ s.ptr, s.len };
+}
+
+/* Removes the cookies that a backend might take for the token's cookie, except those that hold the
+ * token. Backends differ in which of several cookies they read, and in how they compare names. */
+static struct span cookies_without_unverified(
+	struct arena *a, struct span cookies, const char *name, const char *token)
+{
+	struct str s;
+
+	str_init(&s, a, 2 * cookies.n + 1);
+	for (struct span cookie; span_next(&cookies, ';', &cookie);) {
+		const struct span sent_name = span_before(cookie, '=');
+		const struct span value = cookie_unquote(span_from(cookie, sent_name.n + 1));
+
+		if (!span_is_nocase(span_trim(sent_name), name) || span_is(value, token))
+			str_addf(&s, "%s%.*s", s.len > 0 ? "; " : "", (int)cookie.n, cookie.at);
+	}
 	return (struct span){ s.ptr, s.len };
 }
 
@@ -154,7 +179,11 @@ struct span place_strip(struct arena *a, const struct contract *c, const struct 
 
 	if (text.n == 0)
 		return text;
-	rest = token_strip(a, v->api, in, text);
+	if (in == KEY_IN_COOKIE && v->bearer && v->operation->route && v->api->token_cookie)
+		rest = cookies_without_unverified(
+			a, text, v->api->token_cookie, v->bearer + strlen("Bearer "));
+	else
+		rest = token_strip(a, v->api, in, text);
 	for (size_t i = 0; operation_key_location(c, v->operation, i, &k); i++)
 		if (k.in == in)
 			key_strip(a, &k, text, &rest);

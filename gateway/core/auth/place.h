@@ -17,6 +17,9 @@ struct span query_without(struct arena *a, struct span query, const char *name);
  * "__Host-" cookie. */
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret);
 
+/* Returns a cookie's value without the quotes that may enclose it (RFC 6265, 4.1.1). */
+struct span cookie_unquote(struct span value);
+
 /* Finds the cookie with an API key. The document's spelling is preferred to any other. */
 bool key_cookie_find(struct span cookies, const struct key_location *k, struct span *ret);
 
@@ -37,7 +40,8 @@ static inline bool contract_key_location(
 const char *place_name_next(
 	const struct contract *c, struct api_operation o, enum key_place in, size_t *at);
 
-/* Removes the operation's credentials from a query, or from the value of a Cookie header. */
+/* Removes the operation's credentials from a query, or from the value of a Cookie header. A
+ * route that forwards the token in v->bearer keeps the cookie with that token. */
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text);
 
