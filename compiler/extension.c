@@ -184,6 +184,8 @@ static const struct setting_row extensions[] = {
 	  .not_in_rule = BEFORE_ROUTING },
 	{ "x-apim-preserve-host", ROOT | OPERATION | TRAFFIC, DIFF_WARNS, .since = 4, .field = "preserveHost", TRAFFIC_FLAG(preserves_host),
 	  .in_rules_since = 9, .not_in_policy = BY_AUTHOR, .find_obstacle = obstacle_of_backend_setting },
+	{ "x-apim-rewrite-redirects", ROOT | OPERATION | TRAFFIC, DIFF_WARNS, .since = 10, .field = "rewriteRedirects", .read = traffic_read_redirects,
+	  .not_in_policy = BY_AUTHOR, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-rewrite-cookie-paths", ROOT | OPERATION | TRAFFIC, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", TRAFFIC_FLAG(rewrites_cookie_paths),
 	  .in_rules_since = 9, .not_in_policy = BY_AUTHOR, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout,

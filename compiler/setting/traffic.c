@@ -163,6 +163,11 @@ void traffic_read_cache(const struct setting *s)
 			s->r, place_get(s->r, s->p, "maxSeconds"), 0, CONTRACT_MAX_CACHE_SECONDS);
 }
 
+void traffic_read_redirects(const struct setting *s)
+{
+	setting_traffic(s)->redirects = value_flag(s->r, s->p) ? REDIRECTS_ALL : REDIRECTS_NONE;
+}
+
 struct json *traffic_cache_as_field(struct reader *r, struct place p)
 {
 	return json_format(r->a, "{'maxSeconds':%d}", (int)cache_extension_read(r, p));

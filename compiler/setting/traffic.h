@@ -1,6 +1,6 @@
-/* Reads the settings for client address ranges, error format, timeout, retries, body size and the
- * response cache. The traffic_read functions are called through the table in compiler/extension.c.
- */
+/* Reads the settings for client address ranges, error format, timeout, retries, body size,
+ * redirects and the response cache. The traffic_read functions are called through the table in
+ * compiler/extension.c. */
 #ifndef COMPILER_SETTING_TRAFFIC_H
 #define COMPILER_SETTING_TRAFFIC_H
 
@@ -15,6 +15,7 @@ void traffic_read_timeout(const struct setting *s);
 void traffic_read_retries(const struct setting *s);
 void traffic_read_body_size(const struct setting *s);
 void traffic_read_cache(const struct setting *s);
+void traffic_read_redirects(const struct setting *s);
 
 /* Converts x-wso2-response-cache to the form of the field responseCache. */
 struct json *traffic_cache_as_field(struct reader *r, struct place p);

@@ -303,6 +303,7 @@ spec:
                 encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false with a document, and to true without one."}
                 mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                 preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                 rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                 timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                 retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
@@ -413,6 +414,7 @@ spec:
                               remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                       compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
                       preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                       rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
@@ -541,6 +543,7 @@ spec:
                               remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                       compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
                       preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                       rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}

@@ -77,10 +77,10 @@ void core_decide(
 void core_cors_unrouted(
 	const struct core *core, struct arena *a, const struct core_request *r, struct cors *ret);
 
-/* A Location in which the backend names itself, as a path of the gateway. Others stay as they are.
- */
-struct span core_redirect(
-	const struct core *core, struct arena *a, const struct verdict *v, struct span location);
+/* Returns the gateway's URL for the Location of a backend's response with this status. A URL that
+ * does not mean a path of the backend is returned unchanged. */
+struct span core_redirect(const struct core *core, struct arena *a, const struct verdict *v,
+	unsigned int status, struct span location);
 
 /* The same for each URL of a Link header (RFC 8288). */
 struct span core_redirect_links(

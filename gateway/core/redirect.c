@@ -1,7 +1,12 @@
 /* Rewrites the URLs in a backend's redirects, links and cookies. They contain the backend's own
- * host and path, which clients cannot reach. */
+ * host and path, which clients cannot reach.
+ *
+ * A URL without a host, or with the caller's, may mean a path of the backend or one of the gateway.
+ * If the gateway serves that path, the URL is kept, unless location_means_backend decides
+ * otherwise. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/forward.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
@@ -55,6 +60,7 @@ struct location {
 	struct origin origin;
 	struct origin public_host; /* the client's Host header; zero without `preserveHost` */
 	struct span path;	   /* with query and fragment; begins with a slash */
+	unsigned int status;	   /* of the response; 0 for a URL in a Link header */
 };
 
 /* Returns false for a relative path, and for a scheme other than http and https. */
@@ -80,6 +86,13 @@ static bool location_has_public_port(const struct location *l)
 	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->public_host.port);
 }
 
+/* Returns whether the URL already leads to the gateway, because it has no host, or the one that the
+ * client used. */
+static bool location_is_public(const struct location *l)
+{
+	return !l->has_origin || (l->has_public_host && location_has_public_port(l));
+}
+
 /* Returns whether the location points to this backend. Host and port may each be the backend's or
  * the public one, because backends such as nginx combine the request's host with their own port. */
 static bool location_names_target(const struct location *l, const struct contract_target *t)
@@ -101,6 +114,22 @@ static bool paths_are_equal(struct arena *a, struct span x, struct span y)
 	       memcmp(first.path.at, second.path.at, first.path.n) == 0;
 }
 
+/* Returns the path of a URL without its query, its fragment and a last slash. */
+static struct span url_bare_path(struct span url)
+{
+	struct span path = span_before(span_before(url, '#'), '?');
+
+	if (path.n > 1 && path.at[path.n - 1] == '/')
+		path.n--;
+	return path;
+}
+
+/* Returns whether two URLs without an origin differ at most in a last slash and in what follows. */
+static bool urls_are_alike(struct arena *a, struct span x, struct span y)
+{
+	return paths_are_equal(a, url_bare_path(x), url_bare_path(y));
+}
+
 static bool operation_has_target(const struct contract *c, const struct contract_operation *op,
 	const struct contract_target *t)
 {
@@ -114,67 +143,173 @@ static bool operation_has_target(const struct contract *c, const struct contract
 	return false;
 }
 
+/* Exchanges the backend's prefix of p in a path for the caller's. Returns NULL if p has no
+ * prefixes, or if the path begins with another one. */
+static const char *prefix_swap(
+	struct arena *a, const struct backend_path *p, struct span forward, struct span path)
+{
+	struct path_prefixes prefixes;
+
+	if (!backend_path_prefixes(a, p, forward, &prefixes) ||
+		!path_has_prefix(path, prefixes.backend))
+		return NULL;
+	const struct span rest = span_from(path, strlen(prefixes.backend));
+	const char *swapped = arena_printf(a, "%s%.*s", prefixes.caller, (int)rest.n, rest.at);
+
+	return *swapped ? swapped : "/";
+}
+
 /* Undoes the prefix that the call's own operation has replaced, or returns NULL. This comes first,
  * because several routes may lead to one path of the backend. */
 static const char *own_prefix_undo(const struct core *core, struct arena *a,
 	const struct verdict *v, const struct contract_target *t, struct span path)
 {
 	const struct contract_operation *get = path_find_get(v->path);
-	struct path_prefixes prefixes;
 
-	if (!get || !operation_has_target(core->contract, get, t) ||
-		!backend_path_prefixes(a, get->backend_path, v->forward, &prefixes) ||
-		!path_has_prefix(path, prefixes.backend))
+	if (!get || !operation_has_target(core->contract, get, t))
 		return NULL;
-	const struct span rest = span_from(path, strlen(prefixes.backend));
-	const char *undone = arena_printf(a, "%s%.*s", prefixes.caller, (int)rest.n, rest.at);
+	const char *undone = prefix_swap(a, get->backend_path, v->forward, path);
 
-	undone = *undone ? undone : "/";
-	return public_path_reaches(a, core->public_paths, v->api, undone, get) ? undone : NULL;
+	return undone && public_path_reaches(a, core->public_paths, v->api, undone, get) ? undone
+											 : NULL;
 }
 
-/* Undoes `backendPath` in a path below the target. Returns NULL if there is nothing to undo. */
-static const char *caller_path_find(const struct core *core, struct arena *a,
+/* Returns whether callers can GET a path of the backend at that same path below the base path. */
+static bool path_is_published_unchanged(const struct core *core, struct arena *a,
 	const struct verdict *v, const struct contract_target *t, struct span path)
 {
-	const struct backend_path *own = v->operation ? v->operation->backend_path : NULL;
-	const struct span called = span_before(v->forward, '?');
+	const char *url = arena_printf(a, "%s%.*s", v->api->base_path, (int)path.n, path.at);
+	const struct contract_operation *op = path_find_get(documented_path(core, a, span_of(url)));
 
-	/* A link to this call's next page keeps its path, even if other operations fit too. */
-	if (own && paths_are_equal(a, path, backend_path_apply(a, own, called)))
-		return arena_dupn(a, called.at, called.n);
-	if (!core->public_paths)
-		return NULL;
-	const char *undone = own_prefix_undo(core, a, v, t, path);
-
-	if (undone)
-		return undone;
-	const char *unchanged = arena_printf(a, "%s%.*s", v->api->base_path, (int)path.n, path.at);
-	const struct contract_operation *op =
-		path_find_get(documented_path(core, a, span_of(unchanged)));
-
-	if (op && !op->backend_path && (!op->route || operation_has_target(core->contract, op, t)))
-		return NULL; /* the API also publishes the backend's own path */
-	return public_path_find(a, core->public_paths, v->api, t, path);
+	return op && !op->backend_path &&
+	       (!op->route || operation_has_target(core->contract, op, t));
 }
 
-/* Returns the gateway's URL for a location below the target, or NULL if it must stay unchanged. */
-static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
-	const struct location *l, const struct contract_target *t)
+/* Undoes `backendPath` in a path below the target. Returns NULL if there is nothing to undo. If the
+ * path is certainly the backend's, the result need not be one at which callers can GET it. */
+static const char *caller_path_find(const struct core *core, struct arena *a,
+	const struct verdict *v, const struct contract_target *t, struct span path, bool is_certain)
 {
-	/* The URL already leads to the gateway if it has no host, or the one that the client used.
-	 */
-	const bool is_public =
-		!l->has_origin || (l->has_public_host && location_has_public_port(l));
+	const struct backend_path *own = v->operation->backend_path;
+	const struct span called = span_before(v->forward, '?');
+	const struct span sent = own ? backend_path_apply(a, own, called) : called;
+	const char *swapped = is_certain ? prefix_swap(a, own, v->forward, path) : NULL;
+
+	/* A link to this call's next page keeps its path, even if other operations fit too. So does
+	 * a redirect that adds a slash, which the client may follow with the same method. */
+	if (own && paths_are_equal(a, path, sent))
+		return arena_dupn(a, called.at, called.n);
+	if (!core->public_paths || (swapped && urls_are_alike(a, path, sent)))
+		return swapped;
+	const char *found = own_prefix_undo(core, a, v, t, path);
+
+	if (found || path_is_published_unchanged(core, a, v, t, path))
+		return found;
+	found = public_path_find(a, core->public_paths, v->api, t, path);
+	return found ? found : swapped;
+}
+
+/* Returns the whole prefixes that the gateway has exchanged in this call: the base path and the
+ * target's path, each followed by its part of a `backendPath` that ends with "*". */
+static struct path_prefixes call_prefixes(
+	struct arena *a, const struct verdict *v, const struct contract_target *t)
+{
+	struct path_prefixes own = { "", "" };
+
+	(void)backend_path_prefixes(a, v->operation->backend_path, v->forward, &own);
+	return (struct path_prefixes){ arena_printf(a, "%s%s", v->api->base_path, own.caller),
+		arena_printf(a, "%s%s", t->path, own.backend) };
+}
+
+static uint32_t prefix_count_segments(const char *prefix)
+{
+	return contract_template_segment(prefix, strchr(prefix, '\0'));
+}
+
+/* Returns the number of segments in the prefix if the path begins with it, and otherwise 0. */
+static uint32_t prefix_match(struct span path, const char *prefix)
+{
+	return path_has_prefix(path, prefix) ? prefix_count_segments(prefix) : 0;
+}
+
+/* Returns whether a public prefix that matches n segments of the path is the better explanation of
+ * it. The longer prefix wins: if /api goes to /api/v1, then /api/v1/orders is the backend's. */
+static bool public_prefix_wins(uint32_t n, struct span path, struct path_prefixes own)
+{
+	return n > 0 && n >= prefix_match(path, own.backend);
+}
+
+/* Returns whether a public URL already has a prefix that the mapping could add. `as_sent` is the
+ * gateway's path that serves the URL, or NULL. */
+static bool location_has_public_prefix(const struct core *core, const struct verdict *v,
+	const struct location *l, const struct contract_target *t, struct path_prefixes own,
+	const struct contract_path *as_sent)
+{
+	const struct contract_operation *get = path_find_get(as_sent);
+	const uint32_t n_base = prefix_match(l->path, v->api->base_path);
+	uint32_t n_route = 0;
+
+	/* One application may have several routes, such as /notes and a guarded /notes/admin. */
+	if (get && operation_has_target(core->contract, get, t))
+		n_route = prefix_count_segments(as_sent->template) -
+			  str_ends(as_sent->template, "/*");
+	return public_prefix_wins(n_base + n_route, l->path, own) ||
+	       public_prefix_wins(prefix_match(l->path, own.caller), l->path, own);
+}
+
+/* Returns whether the URL means a path of the backend, even if the gateway serves that path too. */
+static bool location_means_backend(struct arena *a, const struct verdict *v,
+	const struct location *l, const struct contract_target *t, struct path_prefixes own)
+{
+	if (v->operation->traffic->redirects == REDIRECTS_ALL)
+		return true;
+	if (!v->operation->route)
+		return false;
+	if (l->status / 100 == 2)
+		return true;
+	/* The first segment is enough: a route from /api/products to /v1/products adds /v1. */
+	if (*own.backend && path_has_prefix(l->path,
+				    arena_dupn(a, own.backend, 1 + strcspn(own.backend + 1, "/"))))
+		return true;
+	return urls_are_alike(a, l->path, verdict_backend_target(a, v, t));
+}
+
+/* Returns whether the gateway's URL is the one that was called, including its query. */
+static bool url_is_called(const struct verdict *v, const char *url)
+{
+	struct span rest = span_before(span_of(url), '#');
+
+	return url_skip(&rest, v->api->base_path) && rest.n == v->forward.n &&
+	       memcmp(rest.at, v->forward.at, rest.n) == 0;
+}
+
+/* Returns whether a client that follows the redirect would repeat its call. */
+static bool redirect_repeats_call(const struct verdict *v, unsigned int status, const char *url)
+{
+	const bool keeps_method =
+		status == 307 || status == 308 || v->operation->method & (METHOD_GET | METHOD_HEAD);
+
+	return status / 100 == 3 && keeps_method && url_is_called(v, url);
+}
+
+/* Translates a location below the target into the gateway's path, with query and fragment. Returns
+ * NULL if it must stay unchanged. */
+static const char *location_translate(const struct core *core, struct arena *a,
+	const struct verdict *v, const struct location *l, const struct contract_target *t,
+	struct path_prefixes own)
+{
+	const bool is_public = location_is_public(l);
 	const char *base = v->api->base_path;
 	struct span rest = l->path;
-	const char *rewritten;
 
-	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
+	if (!url_skip(&rest, t->path))
 		return NULL;
-	const struct span path = span_before(span_before(rest, '#'), '?');
-	const char *moved = caller_path_find(core, a, v, t, path);
 	const struct contract_path *as_sent = is_public ? documented_path(core, a, l->path) : NULL;
+	const bool is_certain =
+		location_means_backend(a, v, l, t, own) &&
+		!(is_public && location_has_public_prefix(core, v, l, t, own, as_sent));
+	const struct span path = span_before(span_before(rest, '#'), '?');
+	const char *moved = caller_path_find(core, a, v, t, path, is_certain);
 
 	if (moved)
 		rest = span_of(
@@ -182,33 +317,76 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	/* The result must begin with a slash, even if the API has no base path. */
 	if (!*base && !span_starts_nocase(rest, "/"))
 		base = "/";
-	rewritten = arena_printf(a, "%s%.*s", base, (int)rest.n, rest.at);
-	/* Browsers would read "//x" or "/\x" as the URL of another host. */
-	if (rewritten[1] && strchr("/\\\t", rewritten[1]))
+	const char *rewritten = arena_printf(a, "%s%.*s", base, (int)rest.n, rest.at);
+
+	/* Keep a URL that already works for clients. A backend that seems to redirect a call to
+	 * itself means the gateway's path, as when /api/login sends browsers to the page /login. */
+	if (as_sent && (!moved || path_find_get(as_sent)) &&
+		(!is_certain || redirect_repeats_call(v, l->status, rewritten)))
 		return NULL;
-	/* Rewrite only to a path of the API, and keep a URL that already works for clients. */
-	if (!documented_path(core, a, span_of(rewritten)) ||
-		(as_sent && (!moved || path_find_get(as_sent))))
+	if (is_certain && v->operation->traffic->redirects == REDIRECTS_ALL)
+		return rewritten;
+	return documented_path(core, a, span_of(rewritten)) ? rewritten : NULL;
+}
+
+/* Returns the X-Forwarded-Prefix that the backend has received, without a last slash, or "". */
+static const char *forwarded_prefix(struct arena *a, const struct verdict *v)
+{
+	const struct header_rules *rules = v->operation->traffic->request_headers;
+
+	for (size_t i = 0; rules && i < rules->n_set; i++) {
+		const char *value = rules->set[i].value;
+
+		if (span_is_nocase(span_of(rules->set[i].name), "X-Forwarded-Prefix"))
+			return arena_dupn(a, value, strlen(value) - str_ends(value, "/"));
+	}
+	return "";
+}
+
+/* Returns whether the backend has built the URL from X-Forwarded-Prefix. */
+static bool location_has_forwarded_prefix(struct arena *a, const struct verdict *v,
+	const struct location *l, struct path_prefixes own)
+{
+	return (v->operation->route || v->operation->traffic->redirects == REDIRECTS_ALL) &&
+	       public_prefix_wins(prefix_match(l->path, forwarded_prefix(a, v)), l->path, own);
+}
+
+/* Returns the gateway's URL for a location of the target, or NULL if it must stay unchanged. */
+static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
+	const struct location *l, const struct contract_target *t)
+{
+	if (!location_names_target(l, t))
+		return NULL;
+	const struct path_prefixes own = call_prefixes(a, v, t);
+	const char *rewritten = location_has_forwarded_prefix(a, v, l, own)
+					? arena_dupn(a, l->path.at, l->path.n)
+					: location_translate(core, a, v, l, t, own);
+
+	/* Browsers would read "//x" or "/\x" as the URL of another host. */
+	if (!rewritten || (rewritten[1] && strchr("/\\\t", rewritten[1])))
+		return NULL;
+	if (location_is_public(l) && span_is(l->path, rewritten))
 		return NULL;
 	/* Keep scheme and host, since the backend may be asking the client to switch to TLS. */
-	if (l->is_https && is_public)
+	if (l->is_https && location_is_public(l))
 		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, rewritten);
 	/* The backend redirects the forwarded URL to itself with https. Rewriting that would cause
 	 * a loop, because the gateway would again connect without TLS. */
-	if (l->is_https && !t->tls && rest.n == v->forward.n &&
-		memcmp(rest.at, v->forward.at, rest.n) == 0)
+	if (l->is_https && !t->tls && url_is_called(v, rewritten))
 		return NULL;
 	return rewritten;
 }
 
-struct span core_redirect(
-	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
+struct span core_redirect(const struct core *core, struct arena *a, const struct verdict *v,
+	unsigned int status, struct span location)
 {
 	const char *rewritten = NULL;
 	struct location l;
 
-	if (!location_parse(a, location, v->host, &l))
+	if (v->operation->traffic->redirects == REDIRECTS_NONE ||
+		!location_parse(a, location, v->host, &l))
 		return location;
+	l.status = status;
 	for (size_t i = 0; !rewritten && i < v->endpoint->n_urls; i++)
 		rewritten = location_map(
 			core, a, v, &l, &core->contract->targets[v->endpoint->targets[i]]);
@@ -231,7 +409,7 @@ struct span core_redirect_links(
 			is_quoted = !is_quoted;
 		} else if (!is_quoted && links.at[i] == '<') {
 			const struct span url = span_before(span_from(links, i + 1), '>');
-			const struct span rewritten = core_redirect(core, a, v, url);
+			const struct span rewritten = core_redirect(core, a, v, 0, url);
 
 			str_addn(&s, rewritten.at, rewritten.n);
 			i += url.n;
@@ -277,16 +455,11 @@ static const char *cookie_path_map(
 static struct path_prefixes cookie_prefixes(
 	struct arena *a, const struct verdict *v, const struct contract_target *t, struct span path)
 {
-	struct path_prefixes own;
+	const struct path_prefixes own = call_prefixes(a, v, t);
 
-	if (v->operation &&
-		backend_path_prefixes(a, v->operation->backend_path, v->forward, &own)) {
-		own.caller = arena_printf(a, "%s%s", v->api->base_path, own.caller);
-		own.backend = arena_printf(a, "%s%s", t->path, own.backend);
-		/* A semicolon from the caller's path would begin another attribute. */
-		if (path_has_prefix(path, own.backend) && !strchr(own.caller, ';'))
-			return own;
-	}
+	/* A semicolon from the caller's path would begin another attribute. */
+	if (path_has_prefix(path, own.backend) && !strchr(own.caller, ';'))
+		return own;
 	return (struct path_prefixes){ v->api->base_path, t->path };
 }
 

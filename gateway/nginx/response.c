@@ -163,8 +163,8 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (!h)
 		return NGX_OK;
-	h->value = span_to_ngx(
-		core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict, span_of_ngx(&h->value)));
+	h->value = span_to_ngx(core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict,
+		(unsigned int)r->headers_out.status, span_of_ngx(&h->value)));
 	compat_location_keep_relative(r);
 	return NGX_OK;
 }

@@ -305,6 +305,13 @@ enum sign_in {
 	SIGN_IN_SKIPPED,  /* the forward service that no policy enforces is not asked */
 };
 
+/* Which URLs in a backend's Location and Link headers are mapped to those of the gateway. */
+enum redirect_rewriting {
+	REDIRECTS_UNSET, /* those that clearly mean a path of the backend */
+	REDIRECTS_ALL,
+	REDIRECTS_NONE,
+};
+
 /* The settings that apply once a call is routed, and that a rule may change. The compiler resolves
  * them, so an operation has either its API's struct or a complete one of its own. */
 struct contract_traffic {
@@ -313,6 +320,7 @@ struct contract_traffic {
 	uint32_t cache_s; /* the longest time for which a response is cached; 0 turns the cache off
 			   */
 	struct contract_codes retry_codes; /* from a rule; the API's are in its endpoints */
+	enum redirect_rewriting redirects;
 	/* NULL leaves CORS to the backend. Read it through operation_cors. */
 	struct contract_cors *cors;
 	bool replaces_cors; /* `cors` is a rule's, and applies instead of the API's */

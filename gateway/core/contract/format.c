@@ -36,6 +36,7 @@ static const char *const read_only_modes[] = { NULL, "refuse", "allow" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 static const char *const error_formats[] = { NULL, "problem" };
 static const char *const sign_ins[] = { NULL, "required", "skipped" };
+static const char *const redirect_rewritings[] = { NULL, "all", "none" };
 static const char *const cost_places[] = { NULL, "llm", "header" };
 
 const char *method_name(enum method m)
@@ -201,6 +202,7 @@ static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 	{ "cacheSeconds", ROW_NUMBER, ONE(in cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) }, \
 	{ "bufferRequests", ROW_FLAG, ONE(in buffers_requests) }, \
 	{ "compression", ROW_FLAG, ONE(in compresses) }, \
+	{ "rewriteRedirects", ROW_WORD, ONE(in redirects), WORDS(redirect_rewritings, "all or none") }, \
 	{ "forwardToken", ROW_FLAG, ONE(in forwards_token) }, \
 	{ "preserveHost", ROW_FLAG, ONE(in preserves_host) }, \
 	{ "rewriteCookiePaths", ROW_FLAG, ONE(in rewrites_cookie_paths) }

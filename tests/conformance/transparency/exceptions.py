@@ -21,7 +21,7 @@ def backend_path_apply(call, request):
 
 
 def base_path_add(call, response):
-    if response.get("location"):
+    if response.get("location") and not call.api.has("no-redirects"):
         response.set("location", call.api.base_path + response.get("location"))
     if call.api.has("cookie-paths") and response.get("set-cookie"):
         response.headers["set-cookie"] = [line.replace("Path=/", f"Path={call.api.base_path}") for line in response.headers["set-cookie"]]

@@ -63,6 +63,8 @@ FEATURES = BODY_FEATURES | {
     "merge-slashes": {"root": {"x-apim-merge-slashes": True}, "slash": "//"},
     "preserve-host": {"root": {"x-apim-preserve-host": True}},
     "backend-path": {"operation": {"x-apim-backend-path": "/moved/{id}/here"}},
+    "all-redirects": {"root": {"x-apim-rewrite-redirects": True}},
+    "no-redirects": {"root": {"x-apim-rewrite-redirects": False}},
     "cookie-paths": {"root": {"x-apim-rewrite-cookie-paths": True}},
     "backends": {"root": {"x-apim-backends": [{"url": URL, "weight": 2}, {"url": f"{URL}/", "when": {"header": "X-Canary", "value": "1"}}],
                           "x-apim-ejection": {"failures": 5, "seconds": 30}}},

@@ -56,7 +56,7 @@ static void each_extension_of_an_operation_is_a_guard_or_known_to_be_none(void *
 		"x-apim-timeout-seconds", "x-apim-retries", "x-wso2-production-endpoints",
 		"x-wso2-sandbox-endpoints", "x-wso2-endpoint-implementation-type",
 		"x-apim-json-types", "x-apim-backend-path", "x-apim-backends",
-		"x-apim-buffer-requests",
+		"x-apim-buffer-requests", "x-apim-rewrite-redirects",
 		/* These are not supported. */
 		"x-wso2-request-interceptor", "x-wso2-response-interceptor", "x-mediation-script"
 	};

@@ -88,7 +88,7 @@ static void each_field_of_a_rule_is_a_guard_or_known_to_be_none(void **state UNU
 {
 	static const char *const others[] = { "timeoutSeconds", "retries", "backends",
 		"backendPath", "bufferRequests", "retryOn", "compression", "responseCache",
-		"forwardToken", "preserveHost", "rewriteCookiePaths" };
+		"forwardToken", "preserveHost", "rewriteRedirects", "rewriteCookiePaths" };
 	struct model m = { 0 };
 
 	extensions_attach(&m);

@@ -76,6 +76,7 @@ static const char *const values[][4] = {
 	{ "compression", "true", "false", "" },
 	{ "forwardToken", "true", "false", "" },
 	{ "preserveHost", "true", "false", "" },
+	{ "rewriteRedirects", "true", "false", "" },
 	{ "rewriteCookiePaths", "true", "false", "" },
 	{ "bufferRequests", "true", "false", "" },
 	{ "maxBodySize", "1Ki", "2Ki", "" },

@@ -102,6 +102,27 @@ static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void
 	}
 }
 
+static void rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff(void **state)
+{
+	static const char *const cases[][2] = { { "rewriteRedirects: false",
+							"false (spec.rewriteRedirects)\n" },
+		{ RULE("rewriteRedirects: true"), "true (spec.operations[0], GET /x)\n" } };
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *fields = cases[i][0];
+		const struct toolkit_inputs old = api_of(a, PATHS, "retries: 0");
+		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_int_equal(assert_check(a, PATHS, fields, "").need.version, 10);
+		assert_string_equal(explained(a, PATHS, fields, "rewriteRedirects"), cases[i][1]);
+		toolkit_diff(a, &old, &fresh, &found, NULL);
+		assert_reported(a, &found, fields, ".rewriteRedirects: changed");
+	}
+	assert_check(a, PATHS, "rewriteRedirects: all", "spec.rewriteRedirects: ");
+}
+
 static void equal_settings_are_stored_once(void **state)
 {
 	const struct contract *c = compiled(*state, PATHS,
@@ -351,6 +372,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff),
+		WITH_ARENA(rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff),
 		WITH_ARENA(equal_settings_are_stored_once),
 		WITH_ARENA(mistakes_are_reported_at_the_rule),
 		WITH_ARENA(the_limits_of_headers_apply_to_their_sum),
