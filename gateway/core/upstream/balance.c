@@ -2,6 +2,7 @@
 
 enum {
 	DOWN_MS = 5000, /* how long a failed target is skipped */
+	MAX_FAILURES_IN_ROW = 3,
 };
 
 void balance_init(struct balance *b, const struct contract_endpoint *e)
@@ -14,6 +15,7 @@ void balance_init(struct balance *b, const struct contract_endpoint *e)
 void balance_inherit(struct balance *b, const struct balance *old)
 {
 	memcpy(b->down_until_ms, old->down_until_ms, sizeof(b->down_until_ms));
+	memcpy(b->failures_in_row, old->failures_in_row, sizeof(b->failures_in_row));
 	if (b->failover == old->failover)
 		b->first.turn = old->first.turn;
 	if (b->weights && old->weights &&
@@ -91,6 +93,7 @@ size_t balance_pick_retry(struct balance *b, uint32_t excluded, int64_t now_ms)
 void balance_worked(struct balance *b, size_t target)
 {
 	b->down_until_ms[target] = 0;
+	b->failures_in_row[target] = 0;
 	if (b->failover)
 		b->first.turn = target;
 }
@@ -100,4 +103,12 @@ void balance_failed(struct balance *b, size_t target, int64_t now_ms)
 	b->down_until_ms[target] = now_ms + DOWN_MS;
 	if (b->failover && b->first.turn == target)
 		b->first.turn = (target + 1) % b->n;
+}
+
+void balance_call_failed(struct balance *b, size_t target, int64_t now_ms)
+{
+	if (b->failures_in_row[target] < MAX_FAILURES_IN_ROW)
+		b->failures_in_row[target]++;
+	if (b->failover || b->failures_in_row[target] == MAX_FAILURES_IN_ROW)
+		balance_failed(b, target, now_ms);
 }

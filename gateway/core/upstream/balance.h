@@ -5,8 +5,8 @@
  * - Failover begins with the target that worked last.
  * - Weights are smooth, as in nginx: 5, 1, 1 gives a a b a c a a. Weight 0 is never picked.
  *
- * A target that failed a moment ago is left out, unless all have failed. Retries take turns of
- * their own, so that they do not change the targets' shares of first attempts.
+ * A target that is down is left out for a moment, unless all are down. Retries take turns of their
+ * own, so that they do not change the targets' shares of first attempts.
  */
 #ifndef GATEWAY_CORE_UPSTREAM_BALANCE_H
 #define GATEWAY_CORE_UPSTREAM_BALANCE_H
@@ -25,6 +25,7 @@ struct balance {
 	struct rotation first;
 	struct rotation retries;		     /* unused with failover */
 	int64_t down_until_ms[CONTRACT_MAX_TARGETS]; /* 0 unless the target has failed */
+	uint8_t failures_in_row[CONTRACT_MAX_TARGETS];
 };
 
 /* Initialises a balancer, which keeps a pointer to the endpoint's weights. */
@@ -39,6 +40,12 @@ size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms);
 size_t balance_pick_retry(struct balance *b, uint32_t excluded, int64_t now_ms);
 
 void balance_worked(struct balance *b, size_t target);
+
+/* Marks the target as down. */
 void balance_failed(struct balance *b, size_t target, int64_t now_ms);
+
+/* Records a call that the target has accepted, but has not responded to. The call itself may be the
+ * cause, so outside failover the target is down only after three of them in a row. */
+void balance_call_failed(struct balance *b, size_t target, int64_t now_ms);
 
 #endif

@@ -317,6 +317,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	const struct verdict *v = &p->ctx->verdict;
 	const ngx_connection_t *c = pc->connection;
 	const bool was_connected = c && p->ctx->request->upstream->request_sent;
+	const int64_t now_ms = (int64_t)ngx_current_msec;
 	bool has_other_address;
 
 	if (p->session)
@@ -325,7 +326,10 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	has_other_address = addresses_failed(
 		&p->backend->addresses, protocol_of(p->ctx), &p->remote.address, was_connected);
 	if (!has_other_address) {
-		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
+		if (was_connected)
+			balance_call_failed(&p->health->balance, p->target, now_ms);
+		else
+			balance_failed(&p->health->balance, p->target, now_ms);
 		return;
 	}
 	if (p->ctx->request->upstream->request_sent)

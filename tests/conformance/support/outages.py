@@ -3,6 +3,7 @@
 Three properties must hold:
 
 - Among calls without a session or `when`, each backend's share of first attempts is near its weight, while none is down or ejected.
+  One or two timeouts or closed connections in a row take no backend down.
 - After all backends have recovered, every call succeeds within the longest configured pause, even while streams stay open.
 - No call that may not be repeated arrives twice, and no repeated body changes.
 
@@ -41,7 +42,7 @@ UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket"}
 class Arrival:
     node: int
     body: bytes
-    status: int | str  # or "drop"
+    status: int | str  # or "drop" or "hang"
 
 
 class NodeHandler(Handler):
@@ -50,6 +51,9 @@ class NodeHandler(Handler):
         arrival = Arrival(node.index, self.body(), node.next_status(self.path == "/socket", "X-Canary" in self.headers))
         node.arrivals[self.headers["X-Call"]].append(arrival)
         if arrival.status == "drop":
+            self.close_connection = True
+        elif arrival.status == "hang":
+            self.rfile.read(1)  # until the gateway's timeout
             self.close_connection = True
         elif arrival.status != 200 or self.path[1:] not in STREAMS:
             may_be_cached = self.path == "/cached" and arrival.status == 200
@@ -71,7 +75,10 @@ class Node:
         self.follow([200])
 
     def follow(self, script):
-        """Repeats a list of statuses. "drop" closes the connection after the request. Without a list, connections are refused."""
+        """Repeats a list of statuses. "drop" closes the connection after the request, and "hang" never responds.
+
+        Without a list, connections are refused.
+        """
         self.statuses = collections.defaultdict(lambda: itertools.cycle(script or ["drop"]))
         if script and not self.server:
             self.server = Backend(port=self.port)
@@ -92,9 +99,10 @@ def settings_draw(chance, urls):
     def maybe(value):
         return value if chance.random() < 0.7 else {}
     document = {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "x-wso2-basePath": "/a", "x-wso2-disable-security": True,
-                "paths": {"/{name}": {method: {} for method in ("get", "put", "post", "patch", "delete")}}}
+                "paths": {"/{name}": {method: {} for method in ("get", "put", "post", "patch", "delete")},
+                          "/brief": {"get": {}}}}
     document |= maybe({"x-wso2-response-cache": {"enabled": True}})
-    fields = {"errors": "problem", "rateLimits": [], "timeoutSeconds": 3600}
+    fields = {"errors": "problem", "rateLimits": [], "timeoutSeconds": 3600, "operations": [{"match": "GET /brief", "timeoutSeconds": 1}]}
     fields |= maybe({"retries": chance.choice([1, 2])} | maybe({"retryOn": LISTED})) or maybe({"retries": 0})
     fields |= maybe({"ejection": {"failures": chance.choice([3, 5]), "seconds": chance.choice([1, 2])}})
     fields |= maybe({"circuitBreaker": {"failurePercent": chance.choice([30, 50]), "seconds": chance.choice([1, 2])}})
@@ -274,11 +282,19 @@ class Outage:
         assert all(call.status < 400 for call, *_ in calls), [str(call) for call, *_ in calls]
         self.check_shares(calls)
 
+    def hiccup(self):
+        """Backends time out or close a connection, at most twice in a row. No other call is in flight, whose success would hide that."""
+        for node in self.nodes:
+            failures = self.chance.choice([["drop"], ["drop", "drop"], ["hang"], ["hang", "drop"]])
+            node.follow([200] * self.chance.choice([1, 4]) + failures + [200] * 40)
+        self.check_shares([(*self.call("brief"), True) for _ in range(40)])
+
     def run(self):
         try:
             self.stumble()
             self.fail()
             self.recover()
+            self.hiccup()
         except AssertionError as e:
             extensions = {name: value for name, value in self.document.items() if name.startswith("x-")}
             raise AssertionError(f"SEED={self.seed}: {str(e).splitlines()[0]}\n  {self.fields | extensions}") from e

@@ -32,6 +32,26 @@ static void a_target_that_failed_is_left_out_for_a_while(void **state)
 	assert_int_equal(balance_pick(&b, 0, 6000), 0);
 }
 
+static void only_three_failed_calls_in_a_row_take_a_target_down(void **state UNUSED)
+{
+	struct balance b = of_three(false), failover = of_three(true);
+	const uint32_t third = 1 << 2;
+
+	for (size_t i = 0; i < 3; i++) {
+		balance_worked(&b, 0);
+		balance_call_failed(&b, 0, 1000);
+		balance_call_failed(&b, 0, 1000);
+		assert_int_equal(balance_pick(&b, third, 1000), 0);
+		assert_int_equal(balance_pick(&b, third, 1000), 1);
+	}
+	balance_call_failed(&b, 0, 1000);
+	assert_int_equal(balance_pick(&b, third, 1000), 1);
+	balance_call_failed(&b, 0, 7000); /* it has not recovered */
+	assert_int_equal(balance_pick(&b, third, 7000), 1);
+	balance_call_failed(&failover, 0, 1000);
+	assert_int_equal(balance_pick(&failover, 0, 1000), 1);
+}
+
 static void one_that_works_again_is_back_at_once(void **state)
 {
 	struct balance b = of_three(false);
@@ -120,6 +140,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(targets_take_turns_from_the_first_on),
 		cmocka_unit_test(a_target_that_failed_is_left_out_for_a_while),
+		cmocka_unit_test(only_three_failed_calls_in_a_row_take_a_target_down),
 		cmocka_unit_test(one_that_works_again_is_back_at_once),
 		cmocka_unit_test(when_all_failed_any_is_tried),
 		cmocka_unit_test(failover_stays_with_what_works),
