@@ -106,6 +106,14 @@ static void store_full_add(struct out *o, const struct apim *m)
 		sample_add(o, counters_overflow_store(m), NULL);
 }
 
+static bool operation_was_called(const union series *series)
+{
+	for (size_t i = 0; i < STATUS_CLASSES; i++)
+		if (series->operation.requests[i] > 0)
+			return true;
+	return false;
+}
+
 /* Prometheus' rate() ignores the first value of a series, so an operation's first call also starts
  * the usual classes at 0. Operations without calls have no series, because an API may have
  * thousands of them. */
@@ -114,15 +122,25 @@ static void operation_requests_add(struct out *o, const struct contract_api *api
 {
 	static const bool is_usual[STATUS_CLASSES] = { false, true, false, true, true };
 	const ngx_atomic_t *n = series->operation.requests;
-	bool was_called = false;
+	const bool was_called = operation_was_called(series);
 
-	for (size_t i = 0; i < STATUS_CLASSES; i++)
-		was_called = was_called || n[i] > 0;
 	for (size_t i = 0; i < STATUS_CLASSES; i++)
 		if (n[i] > 0 || (was_called && is_usual[i]))
 			sample_add(o, n[i], "api", api ? api->title : "", "version",
 				api ? api->version : "", "operation", operation, "status",
 				classes[i], NULL);
+}
+
+static void operation_seconds_add(struct out *o, const struct contract_api *api,
+	const char *operation, const union series *series)
+{
+	const uint64_t ms = series->operation.ms;
+
+	if (!operation_was_called(series))
+		return;
+	sample_add(o, ms / 1000, "api", api->title, "version", api->version, "operation", operation,
+		NULL);
+	fraction_add(o, ms);
 }
 
 static void operation_reports_add(struct out *o, const struct contract_api *api,
@@ -153,6 +171,11 @@ static void requests_add(struct out *o, const struct apim *m)
 {
 	operations_add(o, m, operation_requests_add);
 	operation_requests_add(o, NULL, "", series_of(m)->operations[m->contract->n_operations]);
+}
+
+static void request_seconds_add(struct out *o, const struct apim *m)
+{
+	operations_add(o, m, operation_seconds_add);
 }
 
 static void responses_add(struct out *o, const struct apim *m)
@@ -367,6 +390,8 @@ static const struct family {
 	{ "gateway_requests_total", requests_add,
 		.help = "Requests by operation and status class. Label api is absent if no operation matched.",
 		.is_always_declared = true },
+	{ "gateway_operation_seconds_total", request_seconds_add,
+		.help = "The total duration of the requests of each operation or route." },
 	{ "gateway_responses_total", responses_add,
 		.help = "Responses of all operations together, by status class. Each class starts at 0." },
 	{ "gateway_request_duration_seconds", durations_add,

@@ -104,6 +104,7 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 	const size_t operation = v->operation ? v->operation->number : m->contract->n_operations;
 
 	count(&requests_of(m, operation)[class], 1);
+	count(&series_of(m)->operations[operation]->operation.ms, (ngx_atomic_int_t)ms);
 	count(&c->responses[class], 1);
 	count_duration(c, ms);
 	if (ctx && ctx->fault != 0)

@@ -40,6 +40,7 @@ union series {
 	struct {
 		ngx_atomic_t requests[STATUS_CLASSES];
 		ngx_atomic_t reports[2]; /* requests and responses that passed with violations */
+		ngx_atomic_t ms;	 /* the sum of the requests' durations */
 		size_t id;		 /* the same in all workers and revisions */
 	} operation;
 	struct {

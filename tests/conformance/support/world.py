@@ -327,7 +327,7 @@ class Gateway:
         return {pid for pid in self.nginx_children() if proc_read(pid, "cmdline").startswith("nginx: worker")}
 
     def nginx_children(self):
-        """Returns the process ids of the workers, and of the cache's manager and loader."""
+        """Returns the process ids of all processes that nginx's master has started."""
         master = (self.folder / "run/nginx.pid").read_text().strip()
         return set(proc_read(master, f"task/{master}/children").split())
 
@@ -390,7 +390,7 @@ class Gateway:
         with socket.create_connection((self.address, self.metrics), PATIENCE) as s:
             s.sendall(b"GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
             text = s.makefile("rb").read().decode()
-        return sum(int(m) for m in re.findall(r"^" + pattern + r"(?:\{[^\n]*\})? (\d+)$", text, re.M))
+        return sum(json.loads(m) for m in re.findall(r"^" + pattern + r"(?:\{[^\n]*\})? ([\d.]+)$", text, re.M))
 
     def findings(self):
         """What sanitizers and nginx itself complained about."""

@@ -1,11 +1,21 @@
 """Stories of what a gateway tells: metrics and the log."""
 import http.client
+import time
 
 import pytest
 
 from support import edits
+from support.backend import Backend, Handler
 from support.pod import Pod
-from support.world import CLAIMS, PATIENCE, get, wait
+from support.world import CLAIMS, PATIENCE, get, running, wait
+
+CLOCK_S = 0.01  # the gateway counts whole milliseconds
+
+
+class Slow(Handler):
+    def do_GET(self):
+        time.sleep(0.3)
+        self.reply(200, b"{}", "application/json")
 
 
 @pytest.mark.story
@@ -30,6 +40,23 @@ def metrics_tell_what_happened(world, gateway):
     get(gateway, "/backends/refused")
     # A client may have its answer before the worker has counted it.
     wait("the counters", lambda: tuple(a - b for a, b in zip(counted(), before)) == (1, 1, 2, 1, 1))
+
+
+@pytest.mark.story
+def metrics_name_the_slow_route(world, _):
+    def seconds(route):
+        return gateway.metric(r'gateway_operation_seconds_total\{[^}]*operation="GET /%s/\*"\}' % route)
+
+    with running(Backend()) as backend:
+        backend.RequestHandlerClass = Slow
+        routes = [{"path": f"/{name}/*", "open": True, "backends": [{"url": f"http://127.0.0.1:{backend.port}"}]}
+                  for name in ("slow", "quick")]
+        gateway = Pod(world, edits.document(world.backend.port), {"version": 9, "api": {"routes": routes}}).gateway.start()
+        began = time.monotonic()
+        assert [get(gateway, "/shop/slow/a")[0] for _ in range(2)] == [200, 200]
+        wait("both durations", lambda: 0.6 - CLOCK_S <= seconds("slow") <= time.monotonic() - began + CLOCK_S)
+        assert seconds("quick") == 0
+    return gateway
 
 
 @pytest.mark.story
