@@ -184,6 +184,15 @@ void precedence_merge_error_body(
 		}
 }
 
+/* ---- responseCache ---- */
+
+void precedence_merge_cache(
+	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	if (json_get_int(ret->value, "maxSeconds", -1) != 0)
+		precedence_merge_policies(s, trial, ret);
+}
+
 /* ---- authorization ---- */
 
 const struct model_policy *precedence_find_first_service(

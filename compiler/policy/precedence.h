@@ -60,6 +60,11 @@ void precedence_record_changes(const struct policy_subject *s, const struct mode
 void precedence_merge_error_body(
 	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);
 
+/* Merges `responseCache`. No policy turns on a cache that the API has turned off, because only its
+ * author knows whether responses are personal. */
+void precedence_merge_cache(
+	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);
+
 /* Merges `headers`, on which a policy's `cors` and `authorization` have an effect, too. */
 void precedence_merge_headers(
 	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);

@@ -477,6 +477,26 @@ void compat_gzip_skip(ngx_http_request_t *r)
 
 /* ---- proxy_cache ---- */
 
+struct compat_cache_manager compat_cache_take_manager(ngx_cycle_t *cycle)
+{
+	ngx_path_t **paths = cycle->paths.elts;
+	struct compat_cache_manager ret = { 0 };
+
+	for (ngx_uint_t i = 0; i < cycle->paths.nelts; i++) {
+		if (!paths[i]->manager)
+			continue;
+		ret = (struct compat_cache_manager){ paths[i]->manager, paths[i]->data };
+		paths[i]->manager = NULL;
+		paths[i]->loader = NULL;
+	}
+	return ret;
+}
+
+void compat_cache_mark_loaded(ngx_http_file_cache_t *cache)
+{
+	cache->sh->cold = 0;
+}
+
 time_t compat_cache_stored_at(const ngx_http_request_t *r)
 {
 	return r->cache->date;

@@ -165,6 +165,18 @@ void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not ac
 
 /* ---- proxy_cache ---- */
 
+struct compat_cache_manager {
+	ngx_path_manager_pt run; /* NULL if nginx.conf has no cache */
+	ngx_http_file_cache_t *cache;
+};
+
+/* Keeps nginx from starting its cache manager and loader, and returns the manager's function. Call
+ * it while the configuration is read. */
+struct compat_cache_manager compat_cache_take_manager(ngx_cycle_t *cycle);
+
+/* Tells nginx that its index lists all files, as the loader would at its end. */
+void compat_cache_mark_loaded(ngx_http_file_cache_t *cache);
+
 time_t compat_cache_stored_at(const ngx_http_request_t *r);
 
 /* Gives a length to a cached response that arrived without one. nginx needs it to serve a range. */

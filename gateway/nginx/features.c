@@ -27,6 +27,7 @@
 #include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/cache_size.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/spans.h"
@@ -81,6 +82,7 @@ static const struct {
 	[FEATURE_VALIDATION] = { .configure = validation_configure },
 	[FEATURE_HOOKS] = { .configure = hook_configure },
 	[FEATURE_CACHE] = { .configure = cache_configure },
+	[FEATURE_CACHE_SIZE] = { .configure = cache_size_configure, .start = cache_size_start },
 	[FEATURE_TRACES] = { .configure = spans_configure, .stop = spans_stop },
 	[FEATURE_USAGE] = { .configure = usage_configure, .stop = usage_stop },
 };

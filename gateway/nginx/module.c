@@ -266,8 +266,8 @@ static ngx_int_t init_process(ngx_cycle_t *cycle)
 {
 	struct apim *m = apim_of_cycle(cycle);
 
-	if (!m || !m->contract || ngx_process == NGX_PROCESS_HELPER)
-		return NGX_OK; /* no http {}, or the cache manager */
+	if (!m || !m->contract)
+		return NGX_OK; /* no http {} */
 	return features_start(m, cycle) && follow_start(m) ? NGX_OK : NGX_ERROR;
 }
 

@@ -9,19 +9,22 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/proxy/cache_size.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 
 enum {
 	SLOTS = 4096,
+	MEMBER_SLOTS = 1024,
 	MAX_KEY = 1024 * 1024, /* more than all headers may have */
 	MAX_ANSWER = 8 * 1024 * 1024,
 };
 
-/* In shared memory: how often something was changed below a path that falls into the slot. */
+/* Counters in shared memory that are part of the key, so that raising one invalidates entries. */
 struct changes {
-	ngx_atomic_t n[SLOTS];
+	ngx_atomic_t n[SLOTS];		  /* writes to the paths that fall into the slot */
+	ngx_atomic_t edits[MEMBER_SLOTS]; /* revisions that a worker has begun to serve */
 };
 
 static ngx_shm_zone_t *zone_of(const struct apim *m)
@@ -146,6 +149,13 @@ static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
 	return &changes->n[(hash ^ (size_t)(ctx->verdict.api - m->contract->apis) * 31) % SLOTS];
 }
 
+static ngx_atomic_t *edits_of(const struct apim *m)
+{
+	struct changes *changes = zone_of(m)->data;
+
+	return &changes->edits[m->member->id % MEMBER_SLOTS];
+}
+
 /* The key has all that the gateway adds about the caller, except its verified address. Callers
  * would share nothing with that in the key, so it counts where the response names it in Vary. */
 static struct span key_build(const struct apim *m, const struct ctx *ctx)
@@ -164,9 +174,9 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	struct str key;
 
 	str_init(&key, ctx->arena, MAX_KEY);
-	str_addf(&key, "%s %s %d %zu %zu %lu", member_name(m), m->fingerprint, v->is_base_path,
-		v->operation->number, (size_t)(v->endpoint - m->contract->endpoints),
-		(unsigned long)*slot_of(m, ctx));
+	str_addf(&key, "%s %s %lu %d %zu %zu %lu", member_name(m), m->fingerprint,
+		(unsigned long)*edits_of(m), v->is_base_path, v->operation->number,
+		(size_t)(v->endpoint - m->contract->endpoints), (unsigned long)*slot_of(m, ctx));
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
 		str_addc(&key, '\r'); /* in no header and no target */
 		if (parts[i].n > 0)
@@ -206,6 +216,11 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 		ctx->verdict.api->caches_responses && !(ctx->request->method & safe) &&
 		ctx->verdict.operation->method != METHOD_QUERY && status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
+}
+
+void cache_invalidate_member(const struct apim *m)
+{
+	(void)ngx_atomic_fetch_add(edits_of(m), 1);
 }
 
 /* ---- what requests and answers say ---- */
@@ -296,14 +311,38 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 	return place_has_credentials(ctx, KEY_IN_QUERY, query);
 }
 
-/* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
-static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
+/* Returns whether a response rule forbids shared caches to store the response. The rules are
+ * applied later, so nginx sees only the backend's Cache-Control. */
+static bool rules_forbid_storing(const struct header_rules *rules)
 {
-	if (!ctx->verdict.operation->secured && !ctx->verdict.has_caller &&
-		!request_has_credentials(r, ctx) && !api_uses_forward_auth(ctx->verdict.api))
+	for (size_t i = 0; rules && i < rules->n_set; i++) {
+		const struct span value = span_of(rules->set[i].value);
+
+		if (str_eq_nocase(rules->set[i].name, "cache-control") &&
+			(has_directive(value, "private") || has_directive(value, "no-store")))
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether other callers may get this response. If the request had credentials, the response
+ * must allow that (RFC 9111, 3.5). */
+static bool response_is_shareable(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	const struct verdict *v = &ctx->verdict;
+
+	if (rules_forbid_storing(verdict_traffic(v)->response_headers))
+		return false;
+	if (answer_says(r, "public") || answer_says(r, "s-maxage"))
 		return true;
-	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
-	       answer_says(r, "must-revalidate");
+	/* Behind a route, any cookie may be the application's session. Frameworks put
+	 * must-revalidate on personal pages, too. */
+	if (v->operation->route && request_header(r, "cookie"))
+		return false;
+	if (answer_says(r, "must-revalidate"))
+		return true;
+	return !v->operation->secured && !v->has_caller && !request_has_credentials(r, ctx) &&
+	       !api_uses_forward_auth(v->api);
 }
 
 /* What it was old when it came here. */
@@ -355,11 +394,13 @@ static bool response_is_unconditional(const ngx_http_request_t *r)
 static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER &&
-			       response_is_unconditional(r) && is_for_all(r, ctx) &&
+			       response_is_unconditional(r) && response_is_shareable(r, ctx) &&
 			       variant_select(r, ctx->arena);
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
 		ngx_time() + (time_t)verdict_traffic(&ctx->verdict)->cache_s);
+	if (r->upstream->cacheable)
+		cache_size_check_soon(apim_of(r));
 }
 
 /* For a response that it might store, nginx replaces Accept-Ranges, whatever its value, by its own

@@ -17,6 +17,9 @@ bool cache_has(const struct ctx *ctx);		/* whether this request uses the cache *
 ngx_int_t cache_forward(ngx_http_request_t *r); /* a content handler */
 /* Invalidates cached responses after a successful request with an unsafe method, such as PUT. */
 void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status);
+/* Invalidates all cached responses of a member that begins to serve the revision m. Writes are not
+ * counted while the cache is off, so an earlier revision with the same contract may be outdated. */
+void cache_invalidate_member(const struct apim *m);
 
 /* Passes the request's conditions and range on to the backend after a cache miss. nginx would drop
  * them, although the response may not be storable. Returns false if memory is short. */

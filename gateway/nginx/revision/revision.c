@@ -14,6 +14,7 @@
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/features.h"
 #include "gateway/nginx/pod_memory.h"
+#include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/revision/members.h"
 #include "gateway/nginx/revision/room.h"
 #include "lib/base/file.h"
@@ -214,6 +215,7 @@ void revision_serve(struct apim *m)
 	if (m->member->current)
 		features_replace(m, m->member->current);
 	revision_withdraw(m->member);
+	cache_invalidate_member(m);
 	m->member->current = m;
 	m->member->has_changes = true;
 }

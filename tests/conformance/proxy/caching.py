@@ -1,0 +1,121 @@
+"""What keeps a response out of the cache, what ends its entries, and what bounds its size."""
+import contextlib
+
+import pytest
+
+from proxy.levels import PROTOCOLS, SAY, backends, is_cached, policy, signed
+from support.calls import call, head_of
+from support.pod import Pod
+from support.shared import DEDICATED_AND_MEMBER, SharedPod
+from support.world import wait
+
+STUB = {"openapi": "3.0.3", "info": {"title": "shop", "version": "v1"}, "x-apim-stub": True, "x-wso2-basePath": "/shop",
+        "paths": {}}
+ON, OFF = ({"responseCache": {"maxSeconds": seconds}} for seconds in (600, 0))
+SITE = {"path": "/*", "open": True}
+LASTING = SAY + "?h=Cache-Control:max-age=600"
+MAX_BYTES = 64 * 1024 * 1024
+
+
+def serve(world, is_member):
+    """Returns a gateway without a document, and a function that replaces the API's further fields."""
+    def conf(fields):
+        return {"version": 9, "api": {"backends": backends(world.backend)} | fields}
+    first = conf({"routes": [SITE]})
+    if is_member:
+        shared = SharedPod(world, GATEWAY_WORKERS="1")
+        shared.add("shop", STUB, first)
+        return shared.gateway.start(), lambda **fields: shared.add("shop", STUB, conf(fields))
+    pod = Pod(world, STUB, first, GATEWAY_WORKERS="1")
+    return pod.gateway.start(), lambda **fields: pod.edit(**conf(fields))
+
+
+def is_shared(gateway, path, protocol, *options):
+    """Returns whether a caller with another session gets the response to the first caller."""
+    assert head_of(gateway, protocol, path, "-HCookie: session=ann", *options)[0] == 200
+    gateway.wait_until_idle()
+    return "Age" in head_of(gateway, protocol, path, "-HCookie: session=bob", *options)[1]
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_route_shares_the_response_to_a_cookie_only_if_it_is_public(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    token = "-HAuthorization: " + signed(world)["Authorization"]
+    for route, options in (SITE, []), ({"path": "/*"}, [token]):
+        for protocol, fields in zip(PROTOCOLS, (ON, policy(defaults=ON)), strict=True):
+            edit(routes=[route], **fields)
+            for directives, expected in (("max-age=600", False), ("max-age=600,must-revalidate", False),
+                                         ("max-age=600,public", True), ("s-maxage=600", True)):
+                path = f"{SAY}?h=Cache-Control:{directives}"
+                assert is_shared(gateway, path, protocol, *options) == expected, (route, protocol, directives)
+    edit(routes=[SITE], **ON)
+    assert is_cached(gateway, LASTING)
+    edit(routes=[SITE | {"headers": {"request": {"remove": ["Cookie"]}}}], **ON)
+    assert is_shared(gateway, LASTING, "--http2")
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_response_rule_can_keep_a_response_out_of_the_cache(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    for i, (value, expected) in enumerate([("private", False), ("max-age=5, No-Store", False), ("max-age=5", True)]):
+        rule = {"headers": {"response": {"set": {"cache-control": value}}}}
+        for fields in {"routes": [SITE | rule]}, {"routes": [SITE]} | policy(overrides=rule):
+            edit(**fields, **ON)
+            assert is_cached(gateway, LASTING + ",public", PROTOCOLS[i % 2]) == expected, fields
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def an_override_turns_on_no_cache_that_the_team_has_turned_off(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    for fields, expected in (({"routes": [SITE]}, True), ({"routes": [SITE | OFF]}, False),
+                             ({"routes": [SITE]} | OFF, False), ({"routes": [SITE | ON]} | OFF, True),
+                             ({"routes": [SITE], "operations": [{"match": "*"} | OFF]}, False)):
+        edit(**fields, **policy(overrides=ON))
+        assert is_cached(gateway, LASTING) == expected, fields
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def turning_the_cache_off_and_on_brings_back_no_entry(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    for _ in range(2):
+        edit(routes=[SITE], **ON)
+        assert not call(gateway, LASTING).getheader("Age")
+        gateway.wait_until_idle()
+        assert call(gateway, LASTING).getheader("Age")
+        edit(routes=[SITE], **OFF)
+    return gateway
+
+
+@pytest.mark.story
+def a_restarted_gateway_begins_with_an_empty_cache(world, _):
+    gateway, edit = serve(world, False)
+    edit(routes=[SITE], **ON)
+    assert is_cached(gateway, LASTING) and stored_bytes(gateway) > 0
+    gateway.stop()
+    assert stored_bytes(gateway.start()) == 0
+    assert not call(gateway, LASTING).getheader("Age")
+    return gateway
+
+
+def stored_bytes(gateway):
+    total = 0
+    for path in (gateway.folder / "run/cache").rglob("*/*/*"):
+        with contextlib.suppress(FileNotFoundError):  # it has just been evicted
+            total += path.stat().st_size
+    return total
+
+
+@pytest.mark.story
+def the_worker_keeps_the_cache_within_its_size(world, _):
+    gateway, edit = serve(world, False)
+    edit(routes=[SITE], **ON)
+    assert gateway.nginx_children() == gateway.workers()
+    paths = [f"{LASTING}&body={'{k}' * 1024}&i={i}" for i in range(100)]
+    sent = sum(len(call(gateway, path).body) for path in paths)
+    assert sent > MAX_BYTES * 1.25
+    wait("the eviction", lambda: MAX_BYTES / 2 < stored_bytes(gateway) <= MAX_BYTES)
+    assert call(gateway, paths[-1]).getheader("Age") and not call(gateway, paths[0]).getheader("Age")
+    return gateway
