@@ -4,9 +4,12 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/stage_version.h"
+#include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
 enum {
@@ -143,8 +146,8 @@ static bool endpoint_can_bypass_guard(const struct served_operation *s)
 	return s->op->rivals && !contract_has_backend_path(s->contract);
 }
 
-/* Returns whether the operation retries a status among backends that share its calls by weight. */
-static bool status_can_flood_canary(const struct served_operation *s)
+/* Returns whether several backends share the operation's calls by weight. */
+static bool calls_are_weighted(const struct served_operation *s)
 {
 	size_t n_balanced = 0;
 
@@ -154,7 +157,13 @@ static bool status_can_flood_canary(const struct served_operation *s)
 
 	for (size_t i = 0; i < e->n_weights; i++)
 		n_balanced += e->weights[i] > 0;
-	return n_balanced > 1 && e->retry_codes.n > 0 && s->op->attempts > 1;
+	return n_balanced > 1;
+}
+
+static bool status_can_flood_canary(const struct served_operation *s)
+{
+	return calls_are_weighted(s) && s->op->attempts > 1 &&
+	       s->contract->endpoints[s->op->endpoint].retry_codes.n > 0;
 }
 
 static bool redirect_uses_parameter(const struct served_operation *s)
@@ -165,6 +174,29 @@ static bool redirect_uses_parameter(const struct served_operation *s)
 static bool cache_overlooks_key(const struct served_operation *s)
 {
 	return response_is_cached(s) && !s->op->secured && s->api->n_backend_keys > 0;
+}
+
+static bool cache_overlooks_session(const struct served_operation *s)
+{
+	return response_is_cached(s) && s->op->route;
+}
+
+static bool cache_overlooks_rule(const struct served_operation *s)
+{
+	return response_is_cached(s) &&
+	       header_rules_set(s->op->traffic->response_headers, "cache-control");
+}
+
+/* Under such an override, only the API's own value can leave the cache off. */
+static bool override_can_turn_cache_on(const struct served_operation *s)
+{
+	if (s->op->method != METHOD_GET || response_is_cached(s))
+		return false;
+	vec_foreach (const struct selected_policy *, p, &s->in->api_policies)
+		if (!p->spec.is_report && json_get_int(json_get(p->spec.overrides, "responseCache"),
+						  "maxSeconds", 0) > 0)
+			return true;
+	return false;
 }
 
 /* Sorted by fixed_in. */
@@ -205,6 +237,14 @@ static const struct known_fault faults[] = {
 		"a redirect has the names of parameters instead of their values" },
 	{ STAGE_VERSION_BACKEND_KEYS, cache_overlooks_key,
 		"the cache can share a response to an API key that only the backend checks" },
+	{ STAGE_VERSION_PRIVATE_PAGES, cache_overlooks_session,
+		"the cache can share a route's response to a session cookie" },
+	{ STAGE_VERSION_PRIVATE_PAGES, cache_overlooks_rule,
+		"the cache ignores a rule that marks responses as private" },
+	{ STAGE_VERSION_PRIVATE_PAGES, override_can_turn_cache_on,
+		"an APIPolicy can turn on a cache that the API has turned off" },
+	{ STAGE_VERSION_FAILED_CALLS, calls_are_weighted,
+		"one timeout sends all calls to the other backends for five seconds" },
 };
 
 static bool contract_is_affected(

@@ -31,6 +31,8 @@ enum {
 	STAGE_VERSION_BACKEND_KEYS = 9,	  /* the cache knows keys that only the backend reads */
 	STAGE_VERSION_RETRIED_STATUS = 9, /* a status in retryOn concerns only its own call */
 	STAGE_VERSION_REDIRECTS = 9,	  /* fills parameters into the Location of `respond` */
+	STAGE_VERSION_PRIVATE_PAGES = 10, /* the cache knows sessions and response rules */
+	STAGE_VERSION_FAILED_CALLS = 10,  /* one timeout takes no backend down */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

@@ -10,6 +10,7 @@
 #define NO_FAULT "True RuntimeUnknown"
 #define REDIRECT(to) "{'status':308,'headers':{'Location':'" to "'}}"
 #define MOVED "'operations':[{'match':'DELETE /x/{id}','respond':" REDIRECT("/new/{id}") "}]"
+#define ROUTE "'routes':[{'path':'/site/*','open':true,'backends':[{'url':'http://web'}]}]"
 #define CACHE "x-wso2-response-cache: {enabled: true}"
 
 static struct served *served_pinned(struct arena *a, const char *extensions, const char *spec)
@@ -65,6 +66,14 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 			NO_FAULT },
 		{ "", "{'imageStageVersion':8," MOVED "}", "the names of parameters" },
 		{ "", "{'imageStageVersion':9," MOVED "}", NO_FAULT },
+		{ CACHE, "{'imageStageVersion':9," ROUTE "}", "a session cookie" },
+		{ CACHE, "{'imageStageVersion':10," ROUTE "}", NO_FAULT },
+		{ "", "{'imageStageVersion':9," ROUTE "}", NO_FAULT },
+		{ CACHE,
+			"{'imageStageVersion':9,'headers':{'response':{'set':{'Cache-Control':'private'}}}}",
+			"marks responses as private" },
+		{ "", "{'imageStageVersion':9,'backends':[{'url':'http://a','weight':99},{'url':'http://b','weight':1}]}",
+			"one timeout" },
 		{ CACHE, "{'image':null,'imageStageVersion':null}", "absent" },
 	};
 
@@ -94,6 +103,21 @@ static void an_old_image_reports_what_it_lacks_for_forward_authentication(void *
 	served_settle(s);
 	served_says(s, "Ready", "True");
 	served_says(s, "ImageOutdated", NO_FAULT);
+}
+
+static void an_old_image_reports_an_override_of_a_cache_that_is_off(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_pinned(a, "", "{'imageStageVersion':9}");
+
+	memory_put(&s->memory,
+		"{'kind':'APIPolicy','metadata':{'name':'p'},'spec':{'overrides':{'responseCache':{'maxSeconds':60}}}}");
+	served_settle(s);
+	served_says(s, "ImageOutdated", NO_FAULT);
+	served_spec(s, "{'responseCache':{'maxSeconds':0}}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "can turn on a cache");
 }
 
 #define CERTIFICATE "x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}"
@@ -225,6 +249,9 @@ static void an_old_image_reports_that_retry_on_can_flood_a_canary(void **state U
 	served_says(s, "ImageOutdated", "settings one status in retryOn sends all calls");
 	served_spec(s, "{'imageStageVersion':9}");
 	served_settle(s);
+	served_says(s, "ImageOutdated", "settings one timeout sends all calls");
+	served_spec(s, "{'imageStageVersion':10}");
+	served_settle(s);
 	served_says(s, "ImageOutdated", NO_FAULT);
 }
 
@@ -242,6 +269,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_old_image_reports_what_it_lacks_for_forward_authentication),
 		cmocka_unit_test(only_the_faults_that_the_settings_expose_are_named),
+		cmocka_unit_test(an_old_image_reports_an_override_of_a_cache_that_is_off),
 		cmocka_unit_test(faults_of_access_are_named_until_the_image_is_replaced),
 		cmocka_unit_test(promises_that_an_image_cannot_keep_are_named),
 		cmocka_unit_test(
