@@ -232,6 +232,9 @@ static void show_headers(struct str *s, const char *message, const struct header
 	for (size_t i = 0; rules && i < rules->n_from_claims; i++)
 		str_addf(s, "    %s header %s from claim %s\n", message, rules->from_claims[i].name,
 			rules->from_claims[i].value);
+	for (size_t i = 0; rules && i < rules->n_from_request; i++)
+		str_addf(s, "    %s header %s from the request's %s\n", message,
+			rules->from_request[i].name, rules->from_request[i].value);
 	for (size_t i = 0; rules && i < rules->remove.n; i++)
 		str_addf(s, "    %s header %s removed\n", message, rules->remove.at[i]);
 }

@@ -16,13 +16,12 @@ enum {
 	PREFIX_STAGE_VERSION = 3,
 	/* The first that sends X-Real-IP and X-Forwarded-Port, and lets a rule remove them. */
 	ROUTE_HEADERS_STAGE_VERSION = 10,
+	FROM_REQUEST_STAGE_VERSION = 10,
 };
 
-static void name_check(
-	struct reader *r, struct place p, const char *name, enum header_action action)
+/* Refuses a header's name, unless `why` is NULL. */
+static void name_refuse(struct reader *r, struct place p, const char *name, const char *why)
 {
-	const char *why = header_rule_name_error(name, action);
-
 	if (why)
 		reader_refuse(r, "InvalidSetting", p, "\"%.60s\" %s", name, why);
 }
@@ -44,15 +43,20 @@ static struct answer_header *map_begin(struct reader *r, struct place p, const c
 	return NULL;
 }
 
+static void repeated_key_refuse(struct reader *r, struct place p, const struct header_rules *rules)
+{
+	if (header_rules_set(rules, json_key(p.at)))
+		reader_refuse(r, "InvalidSetting", p,
+			"names a header that is already set; remove one of the entries");
+}
+
 static const char *key_read(struct reader *r, struct place p, const struct header_rules *rules,
 	enum header_action action)
 {
 	const char *name = json_key(p.at);
 
-	name_check(r, p, name, action);
-	if (header_rules_set(rules, name))
-		reader_refuse(r, "InvalidSetting", p,
-			"names a header that is already set; remove one of the entries");
+	name_refuse(r, p, name, header_rule_name_error(name, action));
+	repeated_key_refuse(r, p, rules);
 	return name;
 }
 
@@ -105,6 +109,26 @@ static void claims_read(struct reader *r, struct place p, struct header_rules *r
 	}
 }
 
+static void request_values_read(struct reader *r, struct place p, struct header_rules *rules)
+{
+	rules->from_request = map_begin(r, p, "{X-Forwarded-For: address}");
+	if (!rules->from_request)
+		return;
+	json_foreach (v, p.at) {
+		const struct place at = place_member(r, p, v);
+		const enum request_value value = request_value_parse(json_str(v));
+		const char *name = json_key(v);
+
+		if (value == REQUEST_VALUE_UNKNOWN)
+			value_refuse(r, at, "address, uri, url, prefix or requestId");
+		else
+			name_refuse(r, at, name, header_rule_request_error(name, value));
+		repeated_key_refuse(r, at, rules);
+		rules->from_request[rules->n_from_request++] =
+			(struct answer_header){ name, json_str(v) };
+	}
+}
+
 static void remove_read(
 	struct reader *r, struct place p, enum header_action action, struct contract_words *ret)
 {
@@ -122,7 +146,7 @@ static void remove_read(
 			value_refuse(r, at, "a header name");
 			continue;
 		}
-		name_check(r, at, json_str(v), action);
+		name_refuse(r, at, json_str(v), header_rule_name_error(json_str(v), action));
 		ret->at[ret->n++] = json_str(v);
 	}
 }
@@ -133,10 +157,23 @@ static int headers_compare(const void *x, const void *y)
 		((const struct answer_header *)x)->name, ((const struct answer_header *)y)->name);
 }
 
+static void entries_sort(struct answer_header *list, size_t n)
+{
+	if (n > 1)
+		qsort(list, n, sizeof(*list), headers_compare);
+}
+
+static size_t rules_longest_list(const struct header_rules *rules)
+{
+	return MAX(MAX(rules->n_set, rules->n_from_claims),
+		MAX(rules->n_from_request, rules->remove.n));
+}
+
 /* Reads the rules of one direction, or returns NULL if there are none. */
 static struct header_rules *rules_read(struct reader *r, struct place p, bool is_request)
 {
-	static const char *const of_request[] = { "set", "fromClaims", "remove", NULL };
+	static const char *const of_request[] = { "set", "fromClaims", "fromRequest", "remove",
+		NULL };
 	static const char *const of_response[] = { "set", "remove", NULL };
 	struct header_rules *rules = arena_alloc(r->a, sizeof(*rules));
 
@@ -144,12 +181,14 @@ static struct header_rules *rules_read(struct reader *r, struct place p, bool is
 		return NULL;
 	set_read(r, place_get(r, p, "set"),
 		is_request ? HEADER_SET_IN_REQUEST : HEADER_CHANGE_IN_RESPONSE, rules);
-	if (is_request)
+	if (is_request) {
 		claims_read(r, place_get(r, p, "fromClaims"), rules);
+		request_values_read(r, place_get(r, p, "fromRequest"), rules);
+	}
 	remove_read(r, place_get(r, p, "remove"),
 		is_request ? HEADER_REMOVE_FROM_REQUEST : HEADER_CHANGE_IN_RESPONSE,
 		&rules->remove);
-	return rules->n_set + rules->n_from_claims + rules->remove.n > 0 ? rules : NULL;
+	return rules_longest_list(rules) > 0 ? rules : NULL;
 }
 
 /* Extends a list of `own` by the inherited entries for the headers that `own` does not name. */
@@ -176,6 +215,8 @@ static void rules_inherit(
 	entries_inherit(a, &own, inherited->set, inherited->n_set, &rules->set, &rules->n_set);
 	entries_inherit(a, &own, inherited->from_claims, inherited->n_from_claims,
 		&rules->from_claims, &rules->n_from_claims);
+	entries_inherit(a, &own, inherited->from_request, inherited->n_from_request,
+		&rules->from_request, &rules->n_from_request);
 	rules->remove.at =
 		arena_alloc(a, (own.remove.n + inherited->remove.n + 1) * sizeof(char *));
 	for (size_t i = 0; i < own.remove.n; i++)
@@ -197,15 +238,13 @@ static struct header_rules *direction_read(
 		return inherited;
 	if (inherited)
 		rules_inherit(s->r->a, inherited, rules);
-	if (MAX(rules->n_set, MAX(rules->n_from_claims, rules->remove.n)) > HEADER_RULES_MAX)
+	if (rules_longest_list(rules) > HEADER_RULES_MAX)
 		reader_refuse(s->r, "LimitExceeded", p,
 			"has more than %d headers in one list, together with the API's and those of other rules; remove some",
 			HEADER_RULES_MAX);
-	if (rules->n_set > 1)
-		qsort(rules->set, rules->n_set, sizeof(*rules->set), headers_compare);
-	if (rules->n_from_claims > 1)
-		qsort(rules->from_claims, rules->n_from_claims, sizeof(*rules->from_claims),
-			headers_compare);
+	entries_sort(rules->set, rules->n_set);
+	entries_sort(rules->from_claims, rules->n_from_claims);
+	entries_sort(rules->from_request, rules->n_from_request);
 	return rules;
 }
 
@@ -223,6 +262,8 @@ static void request_rules_raise_need(const struct header_rules *rules, struct st
 	if (header_rules_set(rules, "X-Forwarded-Prefix"))
 		stage_need_raise(
 			need, PREFIX_STAGE_VERSION, "a rule for the header X-Forwarded-Prefix");
+	if (rules && rules->n_from_request > 0)
+		stage_need_raise(need, FROM_REQUEST_STAGE_VERSION, "headers.request.fromRequest");
 	if (header_rules_name(rules, span_of("X-Real-IP")) ||
 		header_rules_name(rules, span_of("X-Forwarded-Port")))
 		stage_need_raise(need, ROUTE_HEADERS_STAGE_VERSION,

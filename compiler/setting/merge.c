@@ -13,8 +13,8 @@ enum {
 
 /* ---- header rules ---- */
 
-/* Returns the header that an entry names. The rules `set` and `fromClaims` are maps with headers as
- * keys, and `remove` is a list of headers. */
+/* Returns the header that an entry names. `remove` is a list of headers, and the other rules are
+ * maps with headers as keys. */
 static const char *entry_name(const struct json *rule, const struct json *entry)
 {
 	return json_is_object(rule) ? json_key(entry) : json_str(entry);

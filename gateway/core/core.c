@@ -513,8 +513,10 @@ static bool caller_is_admitted(struct decision *d)
 
 	if (!caller_is_authorized(d))
 		return false;
-	if (d->verdict->operation->traffic->request_headers || api->authorization)
-		d->request = request_settle(d->a, d->request, d->token, d->verdict);
+	if (d->verdict->operation->traffic->request_headers || api->authorization) {
+		header_values_find(d);
+		d->request = request_settle(d->a, d->request, d->verdict);
+	}
 	return !api->authorization || services_admit_call(d);
 }
 

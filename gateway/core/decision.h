@@ -130,6 +130,9 @@ bool client_is_known(struct decision *d); /* authenticate.c: by a certificate, i
 /* authenticate.c: the caller satisfies an entry of the operation's `security`, or need not. */
 bool caller_is_authorized(struct decision *d);
 
+/* header_values.c. Sets the verdict's claim_values and request_values. */
+void header_values_find(struct decision *d);
+
 /* deny.c. The first is called whenever core.credentials change. The second fills t->values from
  * t->payload, before t is cached. */
 void deny_lists_update(struct core *core);

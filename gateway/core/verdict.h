@@ -36,6 +36,7 @@ struct core_request {
 	bool (*admit)(void *arg, const struct contract_operation *operation);
 	void *arg;
 	struct span client;	 /* the client's IP address; see address_of_client */
+	struct span id;		 /* X-Request-ID, as the backend gets it */
 	bool is_tls;		 /* the connection to the gateway */
 	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
 	bool is_for_key_manager; /* it arrived on the key manager's listener; see relay.c */
@@ -121,6 +122,7 @@ struct verdict {
 	const char *method_override; /* the value of X-HTTP-Method-Override, or NULL */
 	/* One value for each entry of the request headers' from_claims, or NULL. */
 	const struct span *claim_values;
+	const struct span *request_values; /* the same for from_request */
 
 	struct cors cors; /* for every kind of verdict */
 

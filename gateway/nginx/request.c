@@ -181,6 +181,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.is_for_key_manager = location_of(r)->tokens,
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,
+		.id = ctx->id,
 		.now_s = ngx_time(),
 		.content_length = r->headers_in.content_length_n,
 		.body = ctx->is_read ? &ctx->body : NULL,

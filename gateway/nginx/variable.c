@@ -3,6 +3,8 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/proxy/cache.h"
 
+static ngx_int_t forwarded_for_index; /* in r->variables */
+
 static ngx_int_t give(ngx_http_variable_value_t *v, struct span s)
 {
 	v->valid = 1;
@@ -76,8 +78,20 @@ static ngx_int_t get(ngx_http_request_t *r, ngx_http_variable_value_t *v, uintpt
 	return give(v, variables[i].get(ctx));
 }
 
+/* nginx evaluates that variable only if the request has no value for it yet. A variable of our own
+ * would slow down the calls of all APIs. */
+void variable_set_forwarded_for(ngx_http_request_t *r, struct span value)
+{
+	(void)give(&r->variables[forwarded_for_index], value);
+}
+
 ngx_int_t variable_init(ngx_conf_t *cf)
 {
+	static ngx_str_t forwarded_for = ngx_string("proxy_add_x_forwarded_for");
+
+	forwarded_for_index = ngx_http_get_variable_index(cf, &forwarded_for);
+	if (forwarded_for_index == NGX_ERROR)
+		return NGX_ERROR;
 	for (size_t i = 0; i < ARRAY_LEN(variables); i++) {
 		ngx_str_t name = { strlen(variables[i].name),
 			(u_char *)(uintptr_t)variables[i].name };

@@ -7,4 +7,7 @@
 
 ngx_int_t variable_init(ngx_conf_t *cf);
 
+/* Gives $proxy_add_x_forwarded_for this value, instead of the list that nginx would build. */
+void variable_set_forwarded_for(ngx_http_request_t *r, struct span value);
+
 #endif

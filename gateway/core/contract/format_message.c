@@ -90,10 +90,12 @@ static const struct row header_rules_rows[] = {
 	{ "set", ROW_OBJECT, LIST(set, n_set, HEADER_RULES_MAX), .form = &header_form },
 	{ "fromClaims", ROW_OBJECT, LIST(from_claims, n_from_claims, HEADER_RULES_MAX),
 		.form = &header_form },
+	{ "fromRequest", ROW_OBJECT, LIST(from_request, n_from_request, HEADER_RULES_MAX),
+		.form = &header_form },
 	{ "remove", ROW_TEXT, ALL(remove, HEADER_RULES_MAX) },
 	{ "withheld", ROW_TEXT, ALL(withheld, HEADER_RULES_MAX_WITHHELD) },
-	/* A locked name may come from set, fromClaims or remove. */
-	{ "locked", ROW_TEXT, ALL(locked, 3 * (size_t)HEADER_RULES_MAX) },
+	/* A locked name may come from set, fromClaims, fromRequest or remove. */
+	{ "locked", ROW_TEXT, ALL(locked, 4 * (size_t)HEADER_RULES_MAX) },
 	{ "locksService", ROW_FLAG, ONE(locks_service) },
 	{ 0 } };
 const struct form request_headers_form = { header_rules_rows, sizeof(OF),

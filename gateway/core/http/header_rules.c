@@ -1,5 +1,5 @@
 /* Validates and evaluates an API's header rules. A rule sets a header to a fixed value, sets it
- * from a claim of the caller's token, or removes it. */
+ * from a claim of the caller's token or from the request, or removes it. */
 #include "gateway/core/http/header_rules.h"
 
 #include "gateway/core/auth/jwt/claims.h"
@@ -41,6 +41,8 @@ const char *header_rule_name_error(const char *name, enum header_action action)
 
 	if (s.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(s))
 		return "is not a header name; use up to 128 letters, digits and hyphens";
+	if (action != HEADER_CHANGE_IN_RESPONSE && name_is(s, "x-forwarded-for"))
+		return "is reserved for the gateway; to send only the client's address, write fromRequest: {X-Forwarded-For: address}";
 	if (name_is_reserved(s, action))
 		return "is reserved for the gateway; remove this entry";
 	if (action == HEADER_SET_IN_REQUEST && name_is(s, "authorization"))
@@ -56,6 +58,29 @@ const char *header_rule_value_error(const char *value)
 		if (*c < ' ' || *c > '~')
 			return "has a line break or another character that is not printable ASCII; remove it";
 	return NULL;
+}
+
+enum request_value request_value_parse(const char *name)
+{
+	static const char *const names[] = { [REQUEST_ADDRESS] = "address",
+		[REQUEST_URI] = "uri",
+		[REQUEST_URL] = "url",
+		[REQUEST_PREFIX] = "prefix",
+		[REQUEST_ID] = "requestId" };
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (str_eq(name, names[i]))
+			return (enum request_value)i;
+	return REQUEST_VALUE_UNKNOWN;
+}
+
+const char *header_rule_request_error(const char *name, enum request_value value)
+{
+	if (name_is(span_of(name), "x-forwarded-for"))
+		return value == REQUEST_ADDRESS ? NULL : "can only have the value address";
+	if (name_is(span_of(name), "x-forwarded-prefix"))
+		return value == REQUEST_PREFIX ? NULL : "can only have the value prefix";
+	return header_rule_name_error(name, HEADER_SET_IN_REQUEST);
 }
 
 /* ---- in the contract's file ---- */
@@ -84,12 +109,25 @@ static bool claim_header_register(struct loader *l, const struct answer_header *
 	       (!is_compared || claims_register(l, &c->rule_claims, h->value));
 }
 
+static bool request_entry_add(
+	struct loader *l, struct header_rules *rules, const struct answer_header *h)
+{
+	const enum request_value value = request_value_parse(h->value);
+
+	if (value == REQUEST_VALUE_UNKNOWN || header_rule_request_error(h->name, value))
+		return field_bad(l, "fromRequest", "known values, and no reserved headers");
+	rules->names[rules->n_names++] = span_of(h->name);
+	rules->replaces_forwarded_for |= name_is(span_of(h->name), "x-forwarded-for");
+	return true;
+}
+
 static bool rules_finish(struct loader *l, struct header_rules *rules,
 	enum header_action set_action, enum header_action remove_action)
 {
-	rules->names = arena_alloc(l->a,
-		(rules->n_set + rules->n_from_claims + rules->withheld.n + rules->remove.n + 1) *
-			sizeof(*rules->names));
+	const size_t n = rules->n_set + rules->n_from_claims + rules->n_from_request +
+			 rules->withheld.n + rules->remove.n;
+
+	rules->names = arena_alloc(l->a, (n + 1) * sizeof(*rules->names));
 	for (size_t i = 0; i < rules->n_set; i++) {
 		if (!name_add(l, rules, rules->set[i].name, set_action))
 			return false;
@@ -99,6 +137,9 @@ static bool rules_finish(struct loader *l, struct header_rules *rules,
 	for (size_t i = 0; i < rules->n_from_claims; i++)
 		if (!name_add(l, rules, rules->from_claims[i].name, set_action) ||
 			!claim_header_register(l, &rules->from_claims[i]))
+			return false;
+	for (size_t i = 0; i < rules->n_from_request; i++)
+		if (!request_entry_add(l, rules, &rules->from_request[i]))
 			return false;
 	for (size_t i = 0; i < rules->withheld.n; i++)
 		if (!name_add(l, rules, rules->withheld.at[i], set_action))
@@ -120,6 +161,8 @@ bool response_headers_finish(struct loader *l, void *object)
 
 	if (rules->n_from_claims > 0)
 		return field_bad(l, "fromClaims", "none in a response");
+	if (rules->n_from_request > 0)
+		return field_bad(l, "fromRequest", "none in a response");
 	return rules_finish(l, rules, HEADER_CHANGE_IN_RESPONSE, HEADER_CHANGE_IN_RESPONSE);
 }
 
@@ -164,11 +207,16 @@ static bool words_have_header(const struct contract_words *names, struct span na
 	return false;
 }
 
+static bool rules_set(const struct header_rules *rules, struct span name)
+{
+	return entry_find(rules->set, rules->n_set, name) ||
+	       entry_find(rules->from_claims, rules->n_from_claims, name) ||
+	       entry_find(rules->from_request, rules->n_from_request, name);
+}
+
 bool header_rules_set(const struct header_rules *rules, const char *name)
 {
-	return rules &&
-	       (entry_find(rules->set, rules->n_set, span_of(name)) ||
-		       entry_find(rules->from_claims, rules->n_from_claims, span_of(name)));
+	return rules && rules_set(rules, span_of(name));
 }
 
 static bool rules_drop(const struct header_rules *rules, struct span name)
@@ -178,9 +226,7 @@ static bool rules_drop(const struct header_rules *rules, struct span name)
 
 bool header_rules_name(const struct header_rules *rules, struct span name)
 {
-	return rules && (entry_find(rules->set, rules->n_set, name) ||
-				entry_find(rules->from_claims, rules->n_from_claims, name) ||
-				rules_drop(rules, name));
+	return rules && (rules_set(rules, name) || rules_drop(rules, name));
 }
 
 static const char *entry_find_lacking(const struct answer_header *needed, size_t n_needed,
@@ -210,6 +256,9 @@ const char *header_rules_find_lacking(
 	if (!name)
 		name = entry_find_lacking(needed->from_claims, needed->n_from_claims,
 			given->from_claims, given->n_from_claims);
+	if (!name)
+		name = entry_find_lacking(needed->from_request, needed->n_from_request,
+			given->from_request, given->n_from_request);
 	for (size_t i = 0; !name && i < needed->remove.n; i++)
 		if (!rules_drop(given, span_of(needed->remove.at[i])))
 			name = needed->remove.at[i];

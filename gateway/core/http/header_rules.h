@@ -18,11 +18,24 @@ enum header_action {
 	HEADER_CHANGE_IN_RESPONSE,
 };
 
+/* The values of `fromRequest`. */
+enum request_value {
+	REQUEST_ADDRESS,
+	REQUEST_URI,
+	REQUEST_URL,
+	REQUEST_PREFIX,
+	REQUEST_ID,
+	REQUEST_VALUE_UNKNOWN,
+};
+
 struct header_rules {
 	struct answer_header *set;
 	size_t n_set;
 	struct answer_header *from_claims; /* the value is the claim's name; only in requests */
 	size_t n_from_claims;
+	/* Only in requests. The value is the name of an enum request_value. */
+	struct answer_header *from_request;
+	size_t n_from_request;
 	struct contract_words remove;
 	/* Only in requests: names that another operation of the backend takes from claims. The
 	 * gateway supplies them without a value, so that no check sees the caller's either. */
@@ -30,19 +43,27 @@ struct header_rules {
 	/* Only in requests: names that an APIPolicy has decided, and hooks cannot change. */
 	struct contract_words locked;
 	bool locks_service; /* the authorization service cannot change them either */
-	struct span *names; /* set, from_claims, withheld and remove; filled by the loader */
+
+	/* The loader fills these. */
+	struct span *names; /* set, from_claims, from_request, withheld and remove */
 	size_t n_names;
+	bool replaces_forwarded_for; /* X-Forwarded-For has only the client's address */
 };
 
 /* These return why a rule cannot use this name or value, with a remedy, or NULL if it can. */
 const char *header_rule_name_error(const char *name, enum header_action action);
 const char *header_rule_value_error(const char *value);
 
+enum request_value request_value_parse(const char *name); /* `name` may be NULL */
+
+/* Works like header_rule_name_error for an entry of `fromRequest`, where the value matters too. */
+const char *header_rule_request_error(const char *name, enum request_value value);
+
 /* Returns whether the rules replace or remove a header of this name, in any spelling that backends
  * treat as the same. */
 bool header_rules_replace(const struct header_rules *rules, struct span name);
 
-/* Returns whether the rules set this header to a fixed value or a claim. `rules` may be NULL. */
+/* Returns whether the rules set this header, whatever the value's source. `rules` may be NULL. */
 bool header_rules_set(const struct header_rules *rules, const char *name);
 
 /* Works like header_rules_replace, but also before the rules are loaded. `rules` may be NULL. */

@@ -19,8 +19,9 @@ static size_t supplied_count(const struct verdict *v)
 {
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
+	/* `names` ends with those that are only removed. */
 	return (v->authorization ? v->authorization->n_headers : 0) +
-	       (rules ? rules->n_set + rules->n_from_claims + rules->withheld.n : 0);
+	       (rules ? rules->n_names - rules->remove.n : 0);
 }
 
 static struct pair pair_unless_empty(struct span name, struct span value)
@@ -42,9 +43,15 @@ static struct pair supplied_at(const struct verdict *v, size_t i)
 	if (i < rules->n_set)
 		return (struct pair){ .name = rules->names[i],
 			.value = span_of(rules->set[i].value) };
-	if (i >= rules->n_set + rules->n_from_claims)
-		return (struct pair){ .name = rules->names[i] }; /* it is withheld */
-	return pair_unless_empty(rules->names[i], v->claim_values[i - rules->n_set]);
+	const struct span name = rules->names[i];
+
+	i -= rules->n_set;
+	if (i < rules->n_from_claims)
+		return pair_unless_empty(name, v->claim_values[i]);
+	i -= rules->n_from_claims;
+	if (i < rules->n_from_request)
+		return pair_unless_empty(name, v->request_values[i]);
+	return (struct pair){ .name = name }; /* it is withheld */
 }
 
 static size_t supplied_find(const struct verdict *v, struct span name)
@@ -121,13 +128,10 @@ static bool settled_poll(void *arg, struct wait *w)
 }
 
 const struct core_request *request_settle(
-	struct arena *a, const struct core_request *r, const struct token *t, struct verdict *v)
+	struct arena *a, const struct core_request *r, const struct verdict *v)
 {
-	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	struct settled *s = arena_alloc(a, sizeof(*s));
 
-	if (rules && rules->n_from_claims > 0)
-		v->claim_values = header_rules_claims(a, rules, t);
 	*s = (struct settled){ *r, r, v };
 	s->request.header = settled_header;
 	s->request.headers = settled_headers;

@@ -9,12 +9,10 @@
 
 #include "gateway/core/verdict.h"
 
-struct token;
-
-/* Creates the view, and sets v->claim_values. The view points to r and v, so it reflects a later
- * change of v->authorization. t may be NULL. */
+/* Creates the view. v must already have the values of its header rules. The view points to r and v,
+ * so it reflects a later change of v->authorization. */
 const struct core_request *request_settle(
-	struct arena *a, const struct core_request *r, const struct token *t, struct verdict *v);
+	struct arena *a, const struct core_request *r, const struct verdict *v);
 
 /* Returns whether the gateway supplies this header, so that the caller's is ignored. *ret is then
  * the new value, or has a NULL `at` if the header is only removed. */

@@ -129,6 +129,31 @@ bool cache_forward_conditions(ngx_http_request_t *r)
 	return !request_is_conditional(r) || compat_upstream_request_rebuild(r);
 }
 
+/* Returns the entries of X-Forwarded-For that the caller has chosen, if the backend gets them. */
+static struct span forwarded_for_of_caller(const struct apim *m, const struct ctx *ctx)
+{
+	const struct header_rules *rules = verdict_traffic(&ctx->verdict)->request_headers;
+
+	if (rules && rules->replaces_forwarded_for)
+		return span_of("");
+	return address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies);
+}
+
+/* Adds the values of `fromRequest`, which keep the caller's spelling of the target. With the
+ * address or the request's ID in the key, callers would share nothing, so these need Vary. */
+static void key_add_request_values(struct str *key, const struct verdict *v)
+{
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
+
+	for (size_t i = 0; rules && i < rules->n_from_request; i++) {
+		const enum request_value value = request_value_parse(rules->from_request[i].value);
+
+		if (value != REQUEST_ADDRESS && value != REQUEST_ID)
+			str_addf(key, "\r%.*s", (int)v->request_values[i].n,
+				v->request_values[i].at);
+	}
+}
+
 /* Returns the name of a shared gateway's member, or "". */
 static const char *member_name(const struct apim *m)
 {
@@ -167,7 +192,7 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 		v->forward,
 		client_scheme(ctx),
 		r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of(""),
-		address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies),
+		forwarded_for_of_caller(m, ctx),
 		v->backend_jwt,
 		ctx->hooked,
 	};
@@ -185,6 +210,7 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	for (size_t i = 0;
 		v->claim_values && i < verdict_traffic(v)->request_headers->n_from_claims; i++)
 		str_addf(&key, "\r%.*s", (int)v->claim_values[i].n, v->claim_values[i].at);
+	key_add_request_values(&key, v);
 	if (v->has_caller && v->operation->identifies_callers)
 		str_add(&key, "\ridentified"); /* never the response for a guest */
 	/* The rest may contain tokens. It is hashed, because nginx writes the key to disk. */

@@ -12,6 +12,7 @@
 #include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/proxy/backend_login.h"
 #include "gateway/nginx/telemetry/trace.h"
+#include "gateway/nginx/variable.h"
 
 /* Returns whether validation or a hook may read the body of the response. */
 static bool response_is_inspected(const struct verdict *v)
@@ -93,15 +94,23 @@ static bool header_is_kept(const void *arg, ngx_table_elt_t *h)
 	return header_goes_to_backend(s, h);
 }
 
-static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
+static bool header_rules_add(ngx_list_t *list, const struct ctx *ctx)
 {
+	const struct verdict *v = &ctx->verdict;
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
-	for (size_t i = 0; rules && i < rules->n_set; i++)
+	if (!rules)
+		return true;
+	if (rules->replaces_forwarded_for)
+		variable_set_forwarded_for(ctx->request, ctx->client);
+	for (size_t i = 0; i < rules->n_set; i++)
 		if (!header_push(list, rules->set[i].name, span_of(rules->set[i].value)))
 			return false;
-	for (size_t i = 0; rules && i < rules->n_from_claims; i++)
+	for (size_t i = 0; i < rules->n_from_claims; i++)
 		if (!header_add(list, rules->from_claims[i].name, v->claim_values[i]))
+			return false;
+	for (size_t i = 0; i < rules->n_from_request; i++)
+		if (!header_add(list, rules->from_request[i].name, v->request_values[i]))
 			return false;
 	return true;
 }
@@ -148,7 +157,7 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 
 	if (is_scanned && !headers_remove(r, "accept-encoding"))
 		return false;
-	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
+	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, ctx) &&
 	       route_headers_add(ctx) &&
 	       (!needs_identity || identity_coding_add(list, &ctx->verdict)) &&
 	       backend_login_reserve(r, ctx->verdict.endpoint) &&

@@ -104,6 +104,10 @@ def cors_apply(call, response):
 
 
 def request_rules_apply(call, request):
+    if call.api.has("from-request"):
+        is_proxied = call.api.has("trusted-proxy") and call.request.get("x-forwarded-for")
+        request.set("x-forwarded-for", call.request.get("x-forwarded-for") if is_proxied else "127.0.0.1")
+        request.set("x-forwarded-prefix", call.api.base_path)
     if call.api.has("header-rules"):
         request.set("x-team", "shop")
         request.set("x-user", call.user)

@@ -54,6 +54,8 @@ FEATURES = BODY_FEATURES | {
     "header-rules": {"root": TOKEN | {"x-apim-headers": {
         "request": {"set": {"X-Team": "shop"}, "fromClaims": {"X-User": "sub"}, "remove": ["X-Debug"]},
         "response": {"set": {"X-Team": "shop"}, "remove": ["X-Powered-By"]}}}},
+    "from-request": {"root": {"x-apim-headers": {
+        "request": {"fromRequest": {"X-Forwarded-For": "address", "X-Forwarded-Prefix": "prefix"}}}}},
     "header-hooks": {"operation": {"x-apim-request-hook": 'request.headers["X-Hook"] = "ran"',
                                    "x-apim-response-hook": 'response.headers["X-Hook"] = "ran"'}},
     "cors": {"root": {"x-wso2-cors": {"access-control-allow-origins": ["https://shop.test"], "access-control-allow-credentials": True}}},

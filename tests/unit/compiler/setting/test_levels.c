@@ -1,4 +1,5 @@
 /* Settings of the API in a rule and in a policy: what the compiler stores, reports and explains. */
+#include "compiler/bundle.h"
 #include "compiler/diff/diff.h"
 #include "compiler/explain/explain.h"
 #include "gateway/core/contract/contract.h"
@@ -121,6 +122,73 @@ static void rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff(void 
 		assert_reported(a, &found, fields, ".rewriteRedirects: changed");
 	}
 	assert_check(a, PATHS, "rewriteRedirects: all", "spec.rewriteRedirects: ");
+}
+
+static void settings_for_requests_need_stage_10_and_show_in_explain_and_diff(void **state)
+{
+	/* The field, its value, and the value in `explain`. */
+	static const char *const cases[][3] = {
+		{ "bufferRequests", "true", "true" },
+		{ "headers", "{request: {fromRequest: {A: url}}}", "request.fromRequest.A: url" },
+		{ "headers", "{request: {remove: [X-Real-IP]}}", "X-Real-IP" },
+		{ "headers", "{request: {remove: [X-Forwarded-Port]}}", "X-Forwarded-Port" },
+	};
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		const char *const *c = cases[i / 2];
+		const char *fields = i % 2 ? arena_printf(a, RULE("%s: %s"), c[0], c[1])
+					   : arena_printf(a, "%s: %s", c[0], c[1]);
+		const struct toolkit_inputs old = api_of(a, PATHS, "");
+		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
+		struct toolkit_diagnostics found = { 0 };
+		const struct toolkit_scan scan = assert_check(a, PATHS, fields, "");
+
+		assert_int_equal(stage_need_of(a, &fresh, &scan).version, 10);
+		assert_non_null(strstr(explained(a, PATHS, fields, c[0]), c[2]));
+		toolkit_diff(a, &old, &fresh, &found, NULL);
+		assert_reported(a, &found, fields, arena_printf(a, "%s: changed", c[0]));
+	}
+}
+
+static void a_policy_with_a_header_from_the_request_needs_stage_10(void **state)
+{
+	static const char *const cases[] = {
+		POLICY("defaults", "headers: {request: {fromRequest: {A: url}}}"),
+		POLICY("overrides", "headers: {request: {fromRequest: {A: url}}}"),
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct toolkit_inputs in = api_of(*state, PATHS, cases[i]);
+		struct toolkit_scan scan;
+
+		toolkit_scan(*state, &in, &scan);
+		assert_int_equal(stage_need_of(*state, &in, &scan).version, 10);
+	}
+}
+
+static void a_header_from_the_request_needs_a_known_value_and_a_free_name(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "fromRequest: {X-Forwarded-For: address, X-Forwarded-Prefix: prefix}", "" },
+		{ "fromRequest: {A: $remote_addr}",
+			"expected address, uri, url, prefix or requestId" },
+		{ "fromRequest: {A: 1}", "fromRequest.A: is 1, expected address" },
+		{ "fromRequest: [A]", "expected a map such as {X-Forwarded-For: address}" },
+		{ "fromRequest: {X_Forwarded_For: requestId}", "can only have the value address" },
+		{ "fromRequest: {X-Forwarded-Prefix: uri}", "can only have the value prefix" },
+		{ "fromRequest: {X-Original-URL: url}", "is reserved" },
+		{ "fromRequest: {Authorization: requestId}", "carries a secret" },
+		{ "fromRequest: {a: uri}, fromClaims: {A: sub}", "is already set" },
+		{ "set: {X-Forwarded-For: a}", "write fromRequest: {X-Forwarded-For: address}" },
+		{ "set: {X-Real-IP: a}", "is reserved" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_check(*state, PATHS,
+			arena_printf(*state, "headers: {request: {%s}}", cases[i][0]), cases[i][1]);
+	assert_check(
+		*state, PATHS, "headers: {response: {fromRequest: {A: uri}}}", "unknown field");
 }
 
 static void equal_settings_are_stored_once(void **state)
@@ -373,6 +441,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff),
 		WITH_ARENA(rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff),
+		WITH_ARENA(settings_for_requests_need_stage_10_and_show_in_explain_and_diff),
+		WITH_ARENA(a_policy_with_a_header_from_the_request_needs_stage_10),
+		WITH_ARENA(a_header_from_the_request_needs_a_known_value_and_a_free_name),
 		WITH_ARENA(equal_settings_are_stored_once),
 		WITH_ARENA(mistakes_are_reported_at_the_rule),
 		WITH_ARENA(the_limits_of_headers_apply_to_their_sum),
