@@ -11,6 +11,7 @@
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/http/public_path.h"
+#include "gateway/core/http/settled.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -332,15 +333,11 @@ static const char *location_translate(const struct core *core, struct arena *a,
 /* Returns the X-Forwarded-Prefix that the backend has received, without a last slash, or "". */
 static const char *forwarded_prefix(struct arena *a, const struct verdict *v)
 {
-	const struct header_rules *rules = v->operation->traffic->request_headers;
+	struct span value;
 
-	for (size_t i = 0; rules && i < rules->n_set; i++) {
-		const char *value = rules->set[i].value;
-
-		if (span_is_nocase(span_of(rules->set[i].name), "X-Forwarded-Prefix"))
-			return arena_dupn(a, value, strlen(value) - str_ends(value, "/"));
-	}
-	return "";
+	if (!header_is_supplied(v, span_of("X-Forwarded-Prefix"), &value) || value.n == 0)
+		return "";
+	return arena_dupn(a, value.at, value.n - (value.at[value.n - 1] == '/'));
 }
 
 /* Returns whether the backend has built the URL from X-Forwarded-Prefix. */

@@ -61,7 +61,8 @@ def rules_and_policies_replace_a_value_of_the_request_by_name(world, _):
 @pytest.mark.story
 def the_prefix_is_what_the_gateway_has_removed(world, _):
     # The route's path and backendPath, a call, and the prefix.
-    rows = [("/plain/*", None, "/plain/x", None), ("/cut/*", "/*", "/cut/x", "/cut"), ("/bare/*", "/*", "/bare", "/bare"),
+    rows = [("/plain/*", None, "/plain/x", None),
+            ("/cut/*", "/*", "/cut/x", "/cut"), ("/bare/*", "/*", "/bare", "/bare"),
             ("/api/*", "/v1/*", "/api/x", "/api"), ("/deep/api/*", "/api/*", "/deep/api/x/", "/deep"),
             ("/same/*", "/same/*", "/same/x", None), ("/t/{id}/*", "/*", "/t/a%20b/x", "/t/a%20b"),
             ("/app/login", "/login", "/app/login", "/app"), ("/me", "/users/current", "/me", None)]
@@ -70,6 +71,18 @@ def the_prefix_is_what_the_gateway_has_removed(world, _):
            for path, moved, *_ in rows), **taking({"X-Forwarded-Prefix": "prefix"}))
     for *_, path, prefix in rows:
         assert received(gateway, "--http2", path, "-HX-Forwarded-Prefix: /forged")["X-Forwarded-Prefix"] == prefix, path
+    return gateway
+
+
+@pytest.mark.story
+def a_url_that_the_backend_has_built_from_the_prefix_gets_it_once(world, _):
+    gateway, edit = serve(world, False)
+    edit({"path": "/t/{id}/*", "open": True, "backendPath": "/*"}, rewriteRedirects=True, rewriteCookiePaths=True,
+         **taking({"X-Forwarded-Prefix": "prefix"}))
+    for path in "/t/7/items", "/items":
+        headers = f"Location:{url(world.backend.port)}{path}", f"Set-Cookie:a=1; Path={path}"
+        response = call(gateway, "/t/7" + say("", *headers))
+        assert (response.headers["Location"], response.headers["Set-Cookie"]) == ("/t/7/items", "a=1; Path=/t/7/items")
     return gateway
 
 
@@ -90,8 +103,8 @@ def the_values_follow_a_trusted_proxy_and_have_no_credentials(world, _):
 
 @pytest.mark.story
 def the_address_and_the_request_id_affect_the_cache_only_through_vary(world, _):
-    def is_hit(path, source="127.0.0.1", **headers):
-        response = call(gateway, path, {name.replace("_", "-"): value for name, value in headers.items()}, source=source)
+    def is_hit(path, source="127.0.0.1", headers=None):
+        response = call(gateway, path, headers, source=source)
         gateway.wait_until_idle()
         return "Age" in response.headers
 
@@ -100,7 +113,8 @@ def the_address_and_the_request_id_affect_the_cache_only_through_vary(world, _):
     for vary, expected in (("Accept", [False, True, True, True]), ("X-Forwarded-For", [False, False, True, True]),
                            ("X-Client", [False, False, True, True]), ("X-Correlation-ID", [False] * 4)):
         path = say("text", "Cache-Control:max-age=600", f"Vary:{vary}")
-        hits = [is_hit(path), is_hit(path, "127.0.0.2"), is_hit(path), is_hit(path, X_Forwarded_For="192.0.2.6")]
+        forged = {"X-Forwarded-For": "192.0.2.6"}
+        hits = [is_hit(path), is_hit(path, "127.0.0.2"), is_hit(path), is_hit(path, headers=forged)]
         assert hits == expected, vary
     # Both spellings have one path at the backend, but it sees which the caller has used.
     path = say("text", "Cache-Control:max-age=600")
