@@ -1,19 +1,26 @@
-"""Generates lists of routes, rules and calls from a seed, and compares a real gateway with route_model.py.
+"""Generates documents, overlays, lists of routes, rules and calls from a seed, and compares a real gateway with route_model.py.
 
 The property: no spelling, method or rewritten prefix reaches a backend's path with weaker guards than the route that names it.
+Where the author's intention is unclear, the compiler warns instead.
 """
 import collections
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import random
+import subprocess
+import tempfile
 import urllib.parse
+from pathlib import Path
+
+import yaml
 
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import GONE, OFFICE, Model, readings, split
+from support.route_model import GONE, OFFICE, VALUES, Model, extent, is_below, readings, split
 from support.traffic import url
 from support.world import PATIENCE, running
 
@@ -24,7 +31,14 @@ METHODS = ["GET", "POST", "DELETE"]
 GUARDS = [{"scopes": ["write"]}, {"claims": {"role": ["boss"]}}, {"security": ["admins"]}, {"sourceRanges": OFFICE}, {"hidden": True},
           {"respond": {"status": GONE}}]
 EXCEPTIONS = {"scopes": [], "claims": {}, "security": ["staff"], "sourceRanges": ANYWHERE, "hidden": False, "respond": {}}
+OF_PREFIXES = [{"scopes": ["audit"]}, {"claims": {"role": ["auditor"]}}, GUARDS[0], GUARDS[3], GUARDS[3]]
+FORGED = {"X-User": "root"}
+# For each kind of Model.warnings: the list whose entry it names, and a part of its text.
+WARNINGS = {"another backend": ("routes", "to another backend"), "all paths": ("routes", "reaches all of its paths"),
+            "omitted paths": ("routes", "that the document omits"), "closed path": ("routes", "lacks the setting"),
+            "joined": ("routes", "whose calls it takes"), "missed route": ("operations", "does not apply to the calls")}
 CALLS_PER_LIST = 150
+LISTS_PER_DOCUMENT = 8
 
 
 def jwt_securities(world, *names):
@@ -58,11 +72,33 @@ def route_make(chance, second_backend):
     return route
 
 
-def spec_make(chance, ports):
+def narrower_make(chance, wide):
+    """Returns a route below another one, as people write it: without the backend and its path."""
+    path = wide["path"].removesuffix("*") + chance.choice("ab")
+    settings = chance.choice([*GUARDS[4:], *GUARDS[4:], *GUARDS[:2], {}])
+    return chance.choice([{"path": path + "/*"}, {"path": path + "/*"}, {"path": path, "methods": ["GET"]}]) | settings
+
+
+def document_make(seed):
+    """Returns the documented paths of a seed, in the form of route_model.py. Every other group of seeds has none."""
+    group = seed // LISTS_PER_DOCUMENT
+    chance = random.Random(group)
+    paths = chance.sample(["/a", "/b", "/a/b", "/b/a", "/b/{p}", "/a/a/{p}"], 3 * (group % 2))
+    return [{"path": path, "methods": chance.sample(METHODS, chance.randint(1, 2))} | ({"hidden": True} if i == 0 else {})
+            for i, path in enumerate(paths)]
+
+
+def spec_make(chance, ports, document=()):
     first, second = ({"url": url(port)} for port in ports)
     candidates = [route_make(chance, second) for _ in range(chance.randint(2, 6))]
     if chance.random() < 0.6:
         candidates[0] = {field: value for field, value in candidates[0].items() if field not in ("methods", "backendPath")} | {"path": "/*"}
+    candidates += [narrower_make(chance, route) for route in candidates
+                   if route["path"].endswith("/*") and route["path"].count("/") < 3 and chance.random() < 0.25]
+    candidates = [route for route in candidates if route["path"] not in [own["path"] for own in document]] or [{"path": "/z/*"}]
+    for route, documented in itertools.product(candidates, document):
+        if extent(split(documented["path"])) <= extent(split(route["path"])) and chance.random() < 0.95:
+            route["backends"] = [second]
     routes = list({(route["path"], "methods" in route): route for route in candidates}.values())
     rules = []
     if chance.random() < 0.4:
@@ -70,10 +106,29 @@ def spec_make(chance, ports):
     named = chance.choice(routes)
     if chance.random() < 0.3 and [route["path"] for route in routes].count(named["path"]) == 1:
         rules.append({"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"} | chance.choice(GUARDS[3:]))
-    prefix = chance.choice(routes)["path"]
-    if chance.random() < 0.3 and prefix.endswith("/*"):
-        rules.append({"match": prefix} | chance.choice([GUARDS[0], GUARDS[3], GUARDS[3]]))
-    return {"security": ["staff"], "backends": [first], "routes": routes, "operations": rules}
+    below = split(chance.choice(routes)["path"].replace("{p}", chance.choice(["{p}", "a", "b"])).removesuffix("*"))
+    prefix = "/" + "/".join((*below[:chance.choice([1, 2])], "*"))
+    selected = [route for route in routes if is_below(split(route["path"]), prefix)]
+    if chance.random() < 0.5:
+        rules.append({"match": prefix} | ({} if selected else {"optional": True}) | chance.choice(OF_PREFIXES))
+    if chance.random() < 0.3:  # The operation is removed, or was never there.
+        absent = f"{document[0]['methods'][0]} {document[0]['path']}" if document else "absent"
+        rules.append({"match": absent, "optional": True, "headers": {"request": {"fromClaims": {"X-User": "sub"}}}})
+    spec = {"security": ["staff"], "backends": [first], "routes": routes, "operations": rules}
+    return spec | ({"encodedSlashes": True, "encodedSemicolons": True, "rateLimits": []} if document else {})
+
+
+def toolkit_run(world, *arguments):
+    return subprocess.run([world.build / "bin/toolkit", *arguments], capture_output=True, text=True, check=True)
+
+
+def openapi_make(world, document, folder):
+    """Returns the OpenAPI document, after a real overlay has removed the hidden paths."""
+    paths = {own["path"]: {method.lower(): {} for method in own["methods"]} for own in document}
+    actions = [{"target": f"$.paths['{own['path']}']", "remove": True} for own in document if "hidden" in own]
+    (folder / "api.json").write_text(json.dumps(STUB | {"x-apim-stub": False, "paths": paths}))
+    (folder / "overlay.json").write_text(json.dumps({"overlay": "1.0.0", "info": STUB["info"], "actions": actions}))
+    return yaml.safe_load(toolkit_run(world, "overlay", folder / "api.json", folder / "overlay.json").stdout)
 
 
 # ---- calls ----
@@ -88,10 +143,10 @@ def spelling_make(chance, path):
 def callers_make(world):
     """Returns the headers of each caller, by the guards that they pass."""
     callers = {frozenset(): {}}
-    for security in ("staff", "admins"):
-        for extras in ((), ("scope",), ("claim",), ("scope", "claim")):
-            claims = {"scope": "write" if "scope" in extras else "read", "role": "boss" if "claim" in extras else "clerk"}
-            callers[frozenset((security, *extras))] = bearer(world, "login", aud=security, sub="ann", **claims)
+    for security, n in itertools.product(("staff", "admins"), range(len(VALUES) + 1)):
+        for values in itertools.combinations(VALUES, n):
+            claims = {"scope": " ".join(("read", *values)), "role": ["clerk", *values]}
+            callers[frozenset((security, *map(VALUES.get, values)))] = bearer(world, "login", aud=security, sub="ann", **claims)
     return callers
 
 
@@ -105,29 +160,33 @@ def echo_check(model, method, target, caller, echo):
     if "%3B" in target:  # a parameter does not take "a;v" if a literal is "a", so a wider route may have the call
         own = next(route for route in model.routes if route.explains(method, decoded(target), echo["port"], decoded(echo["target"]), caller))
     assert not isinstance(own, int) and own.explains(method, decoded(target), echo["port"], decoded(echo["target"]), caller), echo["target"]
+    if any("headers" in rule for rule in model.rules):
+        assert "x-user" not in [name.lower() for name, _ in echo["headers"]], "the backend trusts the caller's X-User"
     for path in readings(echo["target"]):
         assert model.guards_at_backend(own, method, path) <= caller, f"{echo['target']} may be read as {path}"
 
 
 class Run:
-    def __init__(self, world, ports):
-        self.ports, self.callers, self.seen = ports, callers_make(world), collections.Counter()
+    def __init__(self, world, ports, document=(), callers=None):
+        self.world, self.ports, self.document = world, ports, document
+        self.callers, self.seen = callers or callers_make(world), collections.Counter()
         conf = {"version": 9, "securities": jwt_securities(world, "staff", "admins"),
-                "api": {"backends": [{"url": url(ports[0])}], "routes": [{"path": "/*", "open": True}]}}
-        self.pod = Pod(world, STUB, conf, GATEWAY_WORKERS="1")
+                "api": {"security": ["staff"], "backends": [{"url": url(ports[0])}], "routes": [{"path": "/z/*", "open": True}]}}
+        with tempfile.TemporaryDirectory() as folder:
+            self.pod = Pod(world, openapi_make(world, document, Path(folder)) if document else STUB, conf, GATEWAY_WORKERS="1")
         self.connections = {}
 
     def call(self, method, target, caller):
         source = "127.0.0.2" if "office" in caller else "127.0.0.1"
         if source not in self.connections:
             self.connections[source] = http.client.HTTPConnection("127.0.0.1", self.pod.gateway.http, timeout=PATIENCE, source_address=(source, 0))
-        self.connections[source].request(method, target, headers=self.callers[caller - {"office"}])
+        self.connections[source].request(method, target, headers=self.callers[caller - {"office"}] | FORGED)
         response = self.connections[source].getresponse()
         return response.status, response.read()
 
     def call_check(self, chance, model):
         method, path = chance.choice(METHODS), tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
-        caller = chance.choice([frozenset(), frozenset({"staff"}), *self.callers]) | chance.choice([set(), {"office"}])
+        caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 4, *self.callers]) | chance.choice([set(), {"office"}])
         is_plain = chance.random() < 0.5
         target = "/" + "/".join(path) if is_plain else spelling_make(chance, path)
         status, body = self.call(method, target, caller)
@@ -140,28 +199,46 @@ class Run:
         self.seen[status] += 1
         self.seen["fell through"] += is_plain and status == 200 and model.route_find(method, path).path != model.matching(path)[0].path
 
+    def warnings_check(self, model):
+        """Compiles the stage that the gateway has accepted, and looks for each warning that the model expects."""
+        folder = self.pod.gateway.folder
+        lines = toolkit_run(self.world, "compile", "--swagger", folder / "swagger", "--conf", self.pod.stage / "candidate",
+                            "--out", folder / "compiled").stderr.splitlines()
+        for index, kind in set(model.warnings()):
+            entries, text = WARNINGS[kind]
+            assert any(f"warning: spec.{entries}[{index}]" in line and text in line for line in lines), (index, kind, lines)
+            self.seen["warnings"] += 1
+            self.seen[kind] += 1
+
     def list_check(self, seed):
         chance = random.Random(seed)
-        spec = spec_make(chance, self.ports)
-        model = Model(spec)
+        spec = spec_make(chance, self.ports, self.document)
+        model = Model(spec, self.document)
         refusal = self.pod.refusal(self.pod.offer(api=spec))
         self.seen["refused lists" if refusal else "lists"] += 1
         try:
             assert model.may_refuse() if refusal else not model.must_refuse(), refusal or "the list is accepted"
+            if not refusal:
+                self.warnings_check(model)
             for _ in range(0 if refusal else CALLS_PER_LIST):
                 self.call_check(chance, model)
         except AssertionError as e:
-            raise AssertionError(f"SEED={seed}: {e}\n{json.dumps(spec)}") from e
+            raise AssertionError(f"SEED={seed}: {e}\n{json.dumps(spec)}\n{self.document}") from e
         while self.connections:
             self.connections.popitem()[1].close()
 
 
 def route_lists_run(world, n):
     """Runs n seeds from SEED on."""
-    with running(Backend()) as second, contextlib.ExitStack() as stack:
-        run = Run(world, (world.backend.port, second.port))
-        stack.callback(run.pod.gateway.start().stop)
-        for seed in range(SEED, SEED + n):
-            run.list_check(seed)
-    print(f"# {n} lists of routes: {dict(run.seen)}", flush=True)
-    assert set(+run.seen) == {"lists", "refused lists", "fell through", 200, 400, 401, 403, 404, 405, GONE}, run.seen
+    callers, seen = callers_make(world), collections.Counter()
+    with running(Backend()) as second:
+        for document, seeds in itertools.groupby(range(SEED, SEED + n), document_make):
+            with contextlib.ExitStack() as stack:
+                run = Run(world, (world.backend.port, second.port), document, callers)
+                stack.callback(run.pod.gateway.start().stop)
+                for seed in seeds:
+                    run.list_check(seed)
+            seen += run.seen
+    print(f"# {n} lists of routes: {dict(seen)}", flush=True)
+    expected = {"lists", "refused lists", "fell through", "warnings", 200, 400, 401, 403, 404, 405, GONE}
+    assert set(seen) >= expected | (set(WARNINGS) if n >= 500 else set()), seen

@@ -1,7 +1,8 @@
 """What a list of routes means, written from the manual and independently of the compiler.
 
 A path is a tuple of segments. Templates are compared as the sets of the paths in PATHS that they match.
-A guard is a word: a Security's name, "scope", "claim", "office", "hidden" or "respond". A caller is the set of the guards that it passes.
+A guard is a word: a key of FIELDS. A caller is the set of the guards that it passes.
+A document is a list of routes without settings, each with one path. An overlay has removed those that are hidden.
 """
 import functools
 import itertools
@@ -10,7 +11,10 @@ import urllib.parse
 ALL_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS")
 PATHS = [path for n in range(5) for path in itertools.product("abz", repeat=n)]
 FIELDS = {"staff": "security", "admins": "security", "scope": "scopes", "claim": "claims", "office": "sourceRanges", "hidden": "hidden",
-          "respond": "respond"}
+          "respond": "respond", "audit": "scopes", "auditor": "claims"}
+# The scopes, and the values of the claim "role", that stand for guards.
+VALUES = {"write": "scope", "audit": "audit", "boss": "claim", "auditor": "auditor"}
+CLOSING = {"hidden", "respond"}
 CREDENTIALS = ("security", "scopes", "claims")
 OFFICE = {"allow": ["127.0.0.2/32"]}
 GONE = 410
@@ -50,9 +54,15 @@ def readings(target):
     return {tuple(path) for path in found}
 
 
+def permissions(fields):
+    return {VALUES[value] for value in (*fields.get("scopes", ()), *fields.get("claims", {}).get("role", ()))}
+
+
 class Route:
-    def __init__(self, fields, rules, backend):
-        self.fields, self.rules = fields, rules
+    def __init__(self, fields, rules, backend, index=None):
+        """The index is that in spec.routes, or None for a documented path."""
+        self.fields, self.rules, self.index = fields, rules, index
+        self.is_documented = index is None
         self.path = split(fields["path"])
         self.methods = fields.get("methods", ALL_METHODS)
         self.port = int(fields.get("backends", [backend])[0]["url"].rpartition(":")[2])
@@ -62,10 +72,17 @@ class Route:
     def ruled(self, match):
         return {field: value for rule in self.rules if rule["match"] == match for field, value in rule.items()}
 
+    @functools.cached_property
+    def prefixed(self):
+        return self.ruled(next((rule["match"] for rule in self.rules if is_below(self.path, rule["match"])), None))
+
     def named(self, method):
         """Returns the fields of the rules for this method of the route, and for a prefix above it."""
-        prefixes = [rule["match"] for rule in self.rules if is_below(self.path, rule["match"])]
-        return self.ruled(f"{method} {self.fields['path']}") | self.ruled(prefixes[0] if prefixes else None)
+        return self.ruled(f"{method} {self.fields['path']}") | self.prefixed
+
+    def joined(self):
+        """Returns the route's own scopes and claims that a caller needs besides those of a rule for a prefix."""
+        return permissions({field: value for field, value in self.fields.items() if field in self.prefixed})
 
     def guards(self, method):
         for_all = self.ruled("*")
@@ -75,11 +92,17 @@ class Route:
         found = {"office"} if all_fields.get("sourceRanges") == OFFICE else set()
         found |= {name for name in ("hidden", "respond") if (self.fields | for_all | self.named(method)).get(name)}
         if not all_fields.get("open"):
-            found |= {*all_fields.get("security", ["staff"]), *(name for name in ("scope", "claim") if all_fields.get(FIELDS[name]))}
+            found |= {*all_fields.get("security", ["staff"]), *permissions(all_fields), *self.joined()}
         return found
 
+    def guards_below(self, method):
+        """Returns the guards that other routes must keep. A route for all calls may close only the remaining ones."""
+        is_fallback = self.path == ("*",) and "methods" not in self.fields
+        own = {name for name in CLOSING if self.fields.get(name) and name not in self.named(method) | self.ruled("*")}
+        return self.guards(method) - (own if is_fallback else set())
+
     def forwards(self, method):
-        return not self.guards(method) & {"hidden", "respond"}
+        return not self.guards(method) & CLOSING
 
     def loses(self, method, guards):
         """Returns whether the route lacks one of the guards without saying so."""
@@ -93,6 +116,14 @@ class Route:
         rest = {"{p}": (value,), "*": path[len(self.path) - 1:]}
         return tuple(itertools.chain(*(rest.get(segment, (segment,)) for segment in self.backend_path)))
 
+    def sources(self, target):
+        """Returns the callers' paths that this route would send to a path at its backend."""
+        if not matches(self.backend_path, target):
+            return []
+        value = dict(zip(self.backend_path, target, strict=False)).get("{p}")
+        parts = {"{p}": [(value,)] if value else [("a",), ("b",), ("z",)], "*": [target[len(self.backend_path) - 1:]]}
+        return [sum(path, ()) for path in itertools.product(*(parts.get(segment, [(segment,)]) for segment in self.path))]
+
     def explains(self, method, path, port, target, caller):
         """Returns whether this route may send the caller's request to that target."""
         return (method in self.methods and matches(self.path, path) and (self.port, self.target(path)) == (port, target)
@@ -100,8 +131,10 @@ class Route:
 
 
 class Model:
-    def __init__(self, spec):
-        self.routes = [Route(fields, spec["operations"], spec["backends"][0]) for fields in spec["routes"]]
+    def __init__(self, spec, document=()):
+        self.rules, backend = spec["operations"], spec["backends"][0]
+        self.routes = [Route(fields, self.rules, backend, index) for index, fields in enumerate(spec["routes"])]
+        self.routes += [Route(fields, [] if "hidden" in fields else self.rules, backend) for fields in document]
         self.routes.sort(key=lambda route: (rank(route.path), "methods" not in route.fields))
         for listing, general in itertools.permutations(self.routes, 2):
             if listing.path == general.path and "methods" not in general.fields:
@@ -109,12 +142,76 @@ class Model:
 
     # ---- lists ----
 
-    def pairs(self):
+    def pairs(self, shares_backend=True):
         """Yields each route that forwards a method, with each other route of its backend that has or had that method."""
         for own, other in itertools.permutations(self.routes, 2):
             for method in own.methods:
-                if own.port == other.port and own.forwards(method) and method in other.fields.get("methods", ALL_METHODS):
-                    yield own, other, method, other.guards(method if method in other.methods else other.methods[0])
+                has_method = method in other.fields.get("methods", ALL_METHODS)
+                if not own.is_documented and (own.port == other.port) == shares_backend and own.forwards(method) and has_method:
+                    yield own, other, method, other.guards_below(method if method in other.methods else other.methods[0])
+
+    def takers(self, method, path):
+        """Returns the routes that would get a call in turn, if each one before them were removed."""
+        return [route for route in self.matching(path) if method in route.fields.get("methods", ALL_METHODS)]
+
+    def covers_document(self, at_backend):
+        """Returns the routes that have a documented path of their backend, and more."""
+        def paths(route):
+            return extent(route.backend_path if at_backend else route.path)
+        return [own for own, other in itertools.permutations(self.routes, 2)
+                if other.is_documented and not own.is_documented and own.port == other.port and paths(other) < paths(own)]
+
+    # ---- routes that call no backend ----
+
+    def closes(self, closed, wide, method, target):
+        """Returns whether `closed` keeps the next wider route from sending a call to a path at its backend."""
+        return any(self.takers(method, path)[:2] == [closed, wide] for path in wide.sources(target))
+
+    def closed_pairs(self, port, method):
+        """Yields each route that is hidden or responds, with each wider route that forwards to the backend."""
+        for closed, wide in itertools.combinations(self.routes, 2):
+            if (not closed.is_documented and method in closed.methods and not closed.forwards(method) and wide.port == port
+                    and method in wide.fields.get("methods", ALL_METHODS)
+                    and wide.forwards(method if method in wide.methods else wide.methods[0])):
+                yield closed, wide
+
+    @staticmethod
+    def is_inside(own, closed, wide):
+        """Returns whether all calls of `own` go where `wide` would send those of `closed`."""
+        return all(any(matches(closed.path, source) for source in wide.sources(own.target(path))) for path in extent(own.path))
+
+    # ---- warnings ----
+
+    def warnings(self):
+        """Yields the index and the kind of each route or rule that needs a warning, if the list is accepted."""
+        for own, other, method, guards in self.pairs(shares_backend=False):
+            is_next = any(self.takers(method, path)[:2] == [own, other] for path in extent(own.path))
+            if is_next and own.loses(method, guards):
+                yield own.index, "another backend"
+        for own, other, method, guards in self.pairs():
+            is_alias = (own.is_moved or other.is_moved) and extent(own.backend_path) == extent(other.backend_path)
+            if is_alias and method in other.methods and other.forwards(method) and guards - own.guards(method):
+                yield own.index, "all paths"
+            is_lost = {guard for guard in other.joined() - own.guards(method) if FIELDS[guard] not in own.fields}
+            if is_lost and own.guards(method) & guards & {"staff", "admins"} and self.is_next_wider(own, other, method):
+                yield own.index, "joined"
+        for own in self.covers_document(at_backend=True):
+            if any(map(own.forwards, own.methods)):
+                yield own.index, "omitted paths"
+        for own in self.routes:
+            for method in () if own.is_documented else filter(own.forwards, own.methods):
+                for closed, wide in self.closed_pairs(own.port, method):
+                    is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
+                    if is_reached and self.is_inside(own, closed, wide) and own.loses(method, closed.guards(method) & CLOSING):
+                        yield own.index, "closed path"
+        for index, rule in enumerate(self.rules):
+            for path, method in itertools.product(extent(split(rule["match"])) if rule["match"][0] == "/" else (), ALL_METHODS):
+                own = self.route_find(method, path)
+                if (not isinstance(own, int) and not own.is_documented and "{p}" in own.path and own.forwards(method)
+                        and not is_below(own.path, rule["match"]) and own.path[-1] != "*"):
+                    yield index, "missed route"
+
+    # ---- refusals ----
 
     def is_next_wider(self, own, other, method):
         for path in extent(own.path) & extent(other.path):
@@ -129,18 +226,24 @@ class Model:
         return (own.is_moved or other.is_moved) and method in other.methods and narrow <= wide and not between
 
     def must_refuse(self):
-        return any(own.loses(method, guards) and (self.is_next_wider(own, other, method) or self.is_next_wider_at_backend(own, other, method))
-                   for own, other, method, guards in self.pairs())
+        return bool(self.covers_document(at_backend=False)) or any(
+            own.loses(method, guards - other.joined())
+            and (self.is_next_wider(own, other, method) or self.is_next_wider_at_backend(own, other, method))
+            for own, other, method, guards in self.pairs())
 
     def may_refuse(self):
         def is_related(own, other):
             is_narrower = extent(own.path) & extent(other.path) and self.routes.index(own) < self.routes.index(other)
             is_sibling = own.path[-1:] == ("*",) and other.path == (*own.path[:-1], "{p}")
             return is_narrower or is_sibling or extent(own.backend_path) <= extent(other.backend_path)
-        # A rule for a prefix is refused if a wider route takes calls below it.
-        return any(own.loses(method, guards) and is_related(own, other) for own, other, method, guards in self.pairs()) or any(
-            rule["match"].startswith("/") and extent(route.path) & extent(split(rule["match"])) and not is_below(route.path, rule["match"])
-            for route in self.routes for rule in route.rules)
+        def is_refused_by_prefix(route, match):
+            if is_below(route.path, match):  # An open route has no claims to check.
+                return route.prefixed.get("claims") and any(not route.guards(method) & {"staff", "admins"} for method in route.methods)
+            return match.startswith("/") and route.path[-1:] == ("*",) and extent(route.path) & extent(split(match))
+        return (self.covers_document(at_backend=False)
+                or any(own.loses(method, guards - (other.joined() - permissions(other.prefixed))) and is_related(own, other)
+                       for own, other, method, guards in self.pairs())
+                or any(is_refused_by_prefix(route, rule["match"]) for route in self.routes for rule in route.rules))
 
     # ---- calls ----
 
@@ -153,7 +256,9 @@ class Model:
         taker = next((route for route in matching if method in route.methods), None)
         skipped = [route for route in matching if not taker or rank(route.path) < rank(taker.path)]
         needed = set().union(*(route.guards(own) for route in skipped for own in route.methods))
-        if taker and ("hidden" in taker.guards(method) or needed <= taker.guards(method)):
+        # A call falls neither from a documented path nor to one.
+        is_reached = taker and not (skipped and any(route.is_documented for route in (taker, *skipped)))
+        if is_reached and ("hidden" in taker.guards(method) or needed <= taker.guards(method)):
             return taker
         first = [route for route in matching if route.path == matching[0].path]
         return 404 if all("hidden" in route.guards(own) for route in first for own in route.methods) else 405
@@ -164,11 +269,14 @@ class Model:
         if isinstance(own, int):
             return {own}
         lacking = own.guards(method) - caller
-        steps = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), ("scope", 403), ("claim", 403), ("respond", GONE))
+        steps = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), *((guard, 403) for guard in VALUES.values()),
+                 ("respond", GONE))
         status = next((status for guard, status in steps if guard in lacking), 200)
         rivals = [route for route in self.routes if route is not own and route.port == own.port and (own.is_moved or route.is_moved)
                   and matches(route.backend_path, own.target(path)) and not extent(own.backend_path) <= extent(route.backend_path)]
-        is_stricter = any(not route.guards(other) <= own.guards(method) for route in rivals for other in route.methods)
+        is_stricter = any(not route.guards_below(other) <= own.guards(method) for route in rivals for other in route.methods)
+        is_stricter |= any(matches(closed.path, source)
+                           for closed, wide in self.closed_pairs(own.port, method) for source in wide.sources(own.target(path)))
         return {status, 400} if is_stricter and own.forwards(method) else {status}
 
     def guards_at_backend(self, own, method, path):
@@ -181,7 +289,10 @@ class Model:
             if rank(route.backend_path) > nearest or extent(own.backend_path) <= extent(route.backend_path):
                 continue
             if method in route.methods:
-                found |= route.guards(method)
+                found |= route.guards_below(method)
             elif not any(method in other.methods and (other.path, other.backend_path) == (route.path, route.backend_path) for other in naming):
-                found = found.union(*(route.guards(other) for other in route.methods))
+                found = found.union(*(route.guards_below(other) for other in route.methods))
+        for closed, wide in self.closed_pairs(own.port, method):
+            if self.closes(closed, wide, method, path) and not self.is_inside(own, closed, wide):
+                found |= closed.guards(method) & CLOSING
         return found
