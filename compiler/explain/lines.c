@@ -5,6 +5,7 @@
  * the contract. */
 #include "compiler/explain/lines.h"
 
+#include "compiler/lint/guard_table.h"
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
 #include "compiler/setting/backends.h"
@@ -170,14 +171,18 @@ static struct place nearest_key(const struct line_writer *w, const char *own, co
 static void scopes_add(const struct line_writer *w)
 {
 	const struct contract_operation *compiled = w->subject->compiled;
+	const struct model_operation *op = w->subject->op;
+	const char *source = source_text(
+		w, op, "x-apim-scopes", place_text(w, nearest_key(w, "x-scope", "security")));
 
+	if (setting_joins_route(op, guard_find_rule(op, "scopes", NULL), "scopes"))
+		source = text_join(w->a, op->route->rule.place.path, " and ", source);
 	if (compiled->n_scopes > 0)
 		line_add(w, "scopes",
 			words_text(w->a,
 				(struct contract_words){ compiled->scopes, compiled->n_scopes },
 				compiled->all_scopes ? " and " : " or "),
-			source_text(w, w->subject->op, "x-apim-scopes",
-				place_text(w, nearest_key(w, "x-scope", "security"))));
+			source);
 }
 
 /* Adds the lines about the operation's credentials and scopes. */
@@ -374,7 +379,12 @@ void describe_value(const struct line_writer *w, const struct setting_row *row)
 	if (row->levels & 1U << EXTENSION_AT_ROOT)
 		parts_add(w, row, "", setting_merge(w->subject->m, NULL, row),
 			row->merge == MERGE_ADDS ? NULL : own.value);
-	parts_add(w, row, "", own, NULL);
+	if (!(row->levels & SETTING_JOINS_ROUTE)) {
+		parts_add(w, row, "", own, NULL);
+		return;
+	}
+	vec_foreach (const struct setting_origin *, o, &own.origins)
+		parts_add(w, row, "", (struct merged){ o->value, own.origins }, NULL);
 }
 
 void describe_elsewhere(const struct line_writer *w UNUSED, const struct setting_row *row UNUSED)

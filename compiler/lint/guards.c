@@ -131,7 +131,7 @@ static void setting_check(
 	vec_foreach (const struct setting_origin *, origin, &origins) {
 		if (!json_first(origin->place.at))
 			return; /* an empty value drops all weaker guards on purpose */
-		if (origin != strongest)
+		if (origin != strongest && !origin->value)
 			origins_compare(&m->reader, row, origin, strongest);
 	}
 	/* An operation's own extension has already replaced the declared guards. */

@@ -77,6 +77,9 @@ void access_read_scopes(const struct setting *s)
 {
 	struct vec *scopes = arena_alloc(s->r->a, sizeof(*scopes));
 
+	if (s->op->required_scopes) /* see SETTING_JOINS_ROUTE */
+		vec_foreach (void *, scope, s->op->required_scopes)
+			vec_add(s->r->a, scopes, scope);
 	security_scopes_read(s->r, s->p, scopes);
 	s->op->required_scopes = scopes;
 	if (model_operation_is_open(s->op) && scopes->n > 0)

@@ -9,7 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
-_Static_assert((int)CLAIMS_MAX_NAMES <= (int)CLAIM_RULES_MAX, "a contract has room for each claim");
+_Static_assert(2 * CLAIMS_MAX_NAMES <= (int)CLAIM_RULES_MAX, "an operation has room for two lists");
 
 static int rules_compare(const void *x, const void *y)
 {
@@ -41,7 +41,14 @@ struct claim_rules claim_rules_read(struct reader *r, struct place p)
 
 void claims_read_setting(const struct setting *s)
 {
-	s->op->contract.claims = claim_rules_read(s->r, s->p);
+	const struct claim_rules earlier = s->op->contract.claims; /* see SETTING_JOINS_ROUTE */
+	const struct claim_rules own = claim_rules_read(s->r, s->p);
+	struct claim_rules *all = &s->op->contract.claims;
+
+	all->n = earlier.n + own.n;
+	all->at = arena_alloc(s->r->a, (all->n + 1) * sizeof(*all->at));
+	for (size_t i = 0; i < all->n; i++)
+		all->at[i] = i < earlier.n ? earlier.at[i] : own.at[i - earlier.n];
 	if (model_operation_is_open(s->op) && s->op->contract.claims.n > 0)
 		reader_refuse(s->r, "InvalidSecurity", s->p,
 			"cannot be checked for %s %.200s, which is open; close it by a later rule with open: false, or drop its claims by one with claims: {}",

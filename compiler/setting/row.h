@@ -43,6 +43,9 @@ enum {
 	SETTING_NOT_IN_ROUTE = 1 << 13, /* although a rule may have the field */
 	/* The audit of `apictl explain` lists the setting in its column `traffic`. */
 	SETTING_OF_TRAFFIC = 1 << 14,
+	/* A rule for a prefix does not replace a route's value. The reader runs for both, and a
+	 * caller must satisfy both. */
+	SETTING_JOINS_ROUTE = 1 << 15,
 };
 
 /* How two sources of a setting are combined. */

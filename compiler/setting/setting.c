@@ -172,6 +172,13 @@ enum rule_rank setting_rule_rank(
 	return json_get(op->route->rule.place.at, field) ? RULE_BELOW_ROUTE : RULE_IN_ORDER;
 }
 
+bool setting_joins_route(
+	const struct model_operation *op, const struct model_rule *rule, const char *field)
+{
+	return op->route && rule && rule->prefix && !route_is_opened(op) &&
+	       field_flags(&op->route->rule, field) & SETTING_JOINS_ROUTE;
+}
+
 /* Adds the operation's rules of one rank, backwards because the last one takes precedence. */
 static void rule_origins_add(struct reader *r, const struct model_operation *op,
 	const struct setting_row *row, enum rule_rank rank, struct vec *origins)
@@ -180,9 +187,14 @@ static void rule_origins_add(struct reader *r, const struct model_operation *op,
 		const struct model_rule *rule = op->rules.at[i];
 		const struct place p = place_get(r, rule->place, row->field);
 
-		if (p.at && setting_rule_rank(op, rule, row->field) == rank)
-			origin_add(r->a, row, (struct setting_origin){ p, p.at, .rule = rule },
-				origins);
+		if (!p.at || setting_rule_rank(op, rule, row->field) != rank)
+			continue;
+		origin_add(r->a, row, (struct setting_origin){ p, p.at, .rule = rule }, origins);
+		const struct setting_origin *strongest = origins->at[0];
+		struct setting_origin *own = origins->at[origins->n - 1];
+
+		if (rule->is_route && setting_joins_route(op, strongest->rule, row->field))
+			own->value = p.at;
 	}
 }
 
@@ -310,6 +322,8 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 		if (!p.at || (!p.is_field && !is_merged))
 			continue;
 		setting_read(row, &(struct setting){ &m->reader, m, op, .p = p });
+		if (op && o_i > 0 && row->levels & SETTING_JOINS_ROUTE && json_first(p.at))
+			op->contract.had_replaced_guard = true;
 		/* Older gateways would ignore an extension beside a field. */
 		if (!p.is_field)
 			stage_need_raise(&m->need, MERGING_STAGE_VERSION,

@@ -33,6 +33,11 @@ enum rule_rank {
 enum rule_rank setting_rule_rank(
 	const struct model_operation *op, const struct model_rule *rule, const char *field);
 
+/* Returns whether the route's own value of the field applies together with that of `rule`, which
+ * is the operation's strongest rule with that field. */
+bool setting_joins_route(
+	const struct model_operation *op, const struct model_rule *rule, const char *field);
+
 struct setting_origin {
 	struct place place;
 	/* The part that the API's stronger sources do not replace, or NULL. */

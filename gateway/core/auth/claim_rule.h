@@ -15,7 +15,7 @@
 struct str;
 
 enum {
-	CLAIM_RULES_MAX = 16, /* of an issuer or an operation */
+	CLAIM_RULES_MAX = 32, /* of an issuer, or of a route and a rule together */
 };
 
 struct claim_rule {

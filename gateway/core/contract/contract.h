@@ -323,7 +323,7 @@ struct contract_traffic {
 	enum redirect_rewriting redirects;
 	/* NULL leaves CORS to the backend. Read it through operation_cors. */
 	struct contract_cors *cors;
-	bool replaces_cors; /* `cors` is a rule's, and applies instead of the API's */
+	bool replaces_cors;    /* `cors` is a rule's, and applies instead of the API's */
 	bool buffers_requests; /* a body of unknown length is read before it is forwarded */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
@@ -354,6 +354,12 @@ struct contract_operation {
 	/* Older images let a certificate or a key of the default Security pass without the scopes.
 	 * Never written. */
 	bool had_unchecked_scopes;
+	/* The same for three later faults: a rule for a prefix replaced the route's scopes or
+	 * claims, calls reached a closed route's path at the backend, and callers could send a
+	 * header that a rule without operations takes from a claim. */
+	bool had_replaced_guard;
+	bool had_unknown_rival;
+	bool had_forgeable_header;
 	bool has_rule_scopes;	   /* its SOAP key manager does not know these scopes */
 	struct claim_rules claims; /* of the caller, whichever requirement admits it */
 	struct contract_requirement *requirements;
