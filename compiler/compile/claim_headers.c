@@ -6,6 +6,7 @@
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 /* The headers (const char *) that one backend gets from claims. */
 struct trusted {
@@ -66,6 +67,33 @@ static void operation_collect(
 	}
 }
 
+static bool rule_has_operations(const struct vec *models, size_t i)
+{
+	vec_foreach (const struct model *, m, models)
+		if (((const struct model_rule *)m->rules.at[i])->operations.n > 0)
+			return true;
+	return false;
+}
+
+/* Returns the headers (const char *) that rules without an operation take from claims. No reader
+ * has checked such a rule, so its names may be invalid. */
+static struct vec unmatched_collect(struct arena *a, const struct vec *models)
+{
+	const struct model *first = models->at[0];
+	struct vec names = { 0 };
+
+	vec_foreach (const struct model_rule *, rule, &first->rules) {
+		if (rule_has_operations(models, rule_i))
+			continue;
+		json_foreach (
+			v, json_path(rule->place.at, "headers", "request", "fromClaims", NULL))
+			if (json_key(v) &&
+				!header_rule_name_error(json_key(v), HEADER_SET_IN_REQUEST))
+				name_add(a, &names, json_key(v));
+	}
+	return names;
+}
+
 /* Returns the headers that the operation's backends trust, and that it does not set itself. */
 static struct vec withheld_find(
 	const struct model *m, const struct model_operation *op, const struct map *backends)
@@ -101,12 +129,18 @@ static void operation_withhold(struct arena *a, struct model_operation *op, cons
 	operation_own_traffic(a, op)->request_headers = rules;
 }
 
-static void model_withhold(struct reader *whole, const struct model *m, const struct map *backends)
+static void model_withhold(struct reader *whole, const struct model *m, const struct map *backends,
+	const struct vec *unmatched)
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (struct model_operation *, op, &p->operations) {
-			const struct vec names = withheld_find(m, op, backends);
+			struct vec names = withheld_find(m, op, backends);
+			const size_t n_matched = names.n;
 
+			vec_foreach (const char *, name, unmatched)
+				if (!header_rules_set(op->contract.traffic->request_headers, name))
+					name_add(whole->a, &names, name);
+			op->contract.had_forgeable_header = names.n > n_matched;
 			if (names.n > HEADER_RULES_MAX_WITHHELD)
 				reader_refuse(whole, "LimitExceeded",
 					(struct place){ .path = "fromClaims" },
@@ -119,9 +153,10 @@ static void model_withhold(struct reader *whole, const struct model *m, const st
 
 void claim_headers_withhold(struct reader *whole, const struct vec *models)
 {
+	const struct vec unmatched = unmatched_collect(whole->a, models);
 	struct map backends = { 0 };
 
-	if (!any_rule_changes_headers(models))
+	if (unmatched.n == 0 && !any_rule_changes_headers(models))
 		return;
 	vec_foreach (const struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths) {
@@ -131,5 +166,5 @@ void claim_headers_withhold(struct reader *whole, const struct vec *models)
 				operation_collect(m, op, &backends);
 		}
 	vec_foreach (const struct model *, m, models)
-		model_withhold(whole, m, &backends);
+		model_withhold(whole, m, &backends, &unmatched);
 }

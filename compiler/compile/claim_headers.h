@@ -3,6 +3,7 @@
  * A backend that gets a header from a claim on one operation may read it on any other. So the
  * gateway withholds that header from the backend's other operations, unless they set it, too.
  * A hidden or mocked operation counts, because the backend still trusts the header.
+ * A rule that matches nothing counts for all backends, because its operation's is unknown.
  * APIs without request headers in rules keep their calls, even if their documents differ. */
 #ifndef COMPILER_COMPILE_CLAIM_HEADERS_H
 #define COMPILER_COMPILE_CLAIM_HEADERS_H
