@@ -89,6 +89,7 @@ static void set_read(
 		else if (action == HEADER_SET_IN_REQUEST && name_suggests_secret(name))
 			reader_warn(r, "PasswordInDocument", at,
 				"looks like a secret, and all who can read the API, its pods or its image can read it; use a Secret of spec.backendSecrets with the entries header and value");
+		value_check_variables(r, at);
 		rules->set[rules->n_set++] = (struct answer_header){ name, value };
 	}
 }

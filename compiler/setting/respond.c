@@ -56,6 +56,7 @@ static void response_read_headers(struct reader *r, struct place p, struct contr
 		const char *value = reader_text(r, v);
 		const char *why = header_error(e, json_key(v), value);
 
+		value_check_variables(r, place_member(r, p, v));
 		if (why)
 			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
 				"%s; correct or remove this entry", why);

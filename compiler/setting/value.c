@@ -1,6 +1,10 @@
 #include "compiler/setting/value.h"
 
+#include <ctype.h>
+#include <string.h>
+
 #include "lib/base/arena.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -60,4 +64,29 @@ uint32_t value_integer(struct reader *r, struct place p, uint32_t min, uint32_t 
 		return (uint32_t)n;
 	value_refuse(r, p, arena_printf(r->a, "an integer from %u to %u", min, max));
 	return min;
+}
+
+/* Returns whether the text after a "$" names a variable. Prices and OData's "$filter" do not. */
+static bool text_names_variable(const char *text)
+{
+	static const char *const words[] = { "args", "connection", "host", "hostname", "http2",
+		"https", "msec", "pid", "request", "scheme", "status", "uri" };
+	const bool has_braces = *text == '{';
+	const char *start = has_braces ? text + 1 : text;
+	const struct span name = { start, strspn(start, "abcdefghijklmnopqrstuvwxyz0123456789_") };
+
+	if (!islower((unsigned char)*start))
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (span_is(name, words[i]))
+			return true;
+	return has_braces || memchr(name.at, '_', name.n);
+}
+
+void value_check_variables(struct reader *r, struct place p)
+{
+	for (const char *c = json_str(p.at); c && (c = strchr(c, '$')); c++)
+		if (text_names_variable(c + 1))
+			reader_warn(r, "NotSupported", p,
+				"has a variable of nginx, which is sent as text; write a fixed value, or remove the header if the gateway's X-Forwarded-* headers have what you need");
 }

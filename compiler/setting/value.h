@@ -18,6 +18,9 @@ bool value_flag(struct reader *r, struct place p);
 /* Reads an integer in the range, or reports an error and returns min. */
 uint32_t value_integer(struct reader *r, struct place p, uint32_t min, uint32_t max);
 
+/* Warns if a header's value has a variable of nginx, such as $host, which is sent as text. */
+void value_check_variables(struct reader *r, struct place p);
+
 /* Reports "is VALUE, expected …". Returns false. */
 bool value_refuse(struct reader *r, struct place p, const char *expected);
 
