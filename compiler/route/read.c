@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "compiler/openapi/pattern.h"
 #include "compiler/setting/row.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
@@ -15,17 +16,6 @@ enum {
 	DEFAULT_METHODS = METHOD_GET | METHOD_POST | METHOD_PUT | METHOD_PATCH | METHOD_DELETE |
 			  METHOD_OPTIONS,
 };
-
-/* Returns the path as a prefix, without the patterns with which other gateways write one. */
-static const char *prefix_suggest(struct arena *a, const char *path)
-{
-	path += strspn(path, "~^");
-	size_t n = strcspn(path, "*(?#$");
-
-	while (n > 0 && strchr("/.{", path[n - 1]))
-		n--;
-	return arena_printf(a, "%s%.*s/*", n > 0 && *path != '/' ? "/" : "", (int)n, path);
-}
 
 /* Returns whether the path has another gateway's way to write a parameter or the rest of a path.
  * Such a route would match too little, and leave the intended calls to a wider one. */
@@ -51,8 +41,7 @@ static bool path_read(struct reader *r, struct place p, struct model_route *rout
 	if (!route->template || !contract_template_ok(route->template, &err))
 		return reader_refuse(r, "InvalidRoute", p,
 			"is \"%.200s\": %s; write a path such as %.200s", text, err.msg,
-			strstr(text, "//") || strpbrk(text, "%;\\") ? "/api/*"
-								    : prefix_suggest(r->a, text));
+			pattern_suggest_prefix(r->a, text));
 	if (path_has_foreign_syntax(text))
 		return reader_refuse(r, "InvalidRoute", p,
 			"is \"%.200s\"; write {name} for one segment, and a final /* for the rest of the path",
@@ -156,7 +145,19 @@ static struct model_route *route_read(struct model *m, struct place p)
 	if (!path_read(r, place_get(r, p, "path"), route) ||
 		!methods_read(r, place_get(r, p, "methods"), route))
 		return NULL;
-	if (!route->lists_methods && !str_ends(route->template, "/*")) {
+	const struct place path = place_get(r, p, "path");
+	const char *pattern = pattern_describe(r->a, json_str(path.at));
+	const bool may_mean_prefix = !route->lists_methods && !str_ends(route->template, "/*");
+
+	if (pattern && may_mean_prefix) {
+		reader_refuse(r, "InvalidRoute", path,
+			"is a regular expression, which routes do not support; write a path such as %.200s",
+			pattern_suggest_prefix(r->a, json_str(path.at)));
+		return NULL;
+	}
+	if (pattern)
+		reader_warn(r, "InvalidRoute", path, "%s", pattern);
+	if (may_mean_prefix) {
 		reader_refuse(r, "InvalidRoute", p,
 			"%.200s would match only that path, and none below it; write path: %.200s/* for a prefix, or add methods: [GET] for just that path",
 			route->template, str_eq(route->template, "/") ? "" : route->template);

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "compiler/openapi/pattern.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/segment.h"
@@ -65,15 +66,27 @@ static void syntax_check(const struct setting *s, const char *text, const struct
 			(unsigned int)*found, *found);
 }
 
+/* Refuses a backendPath that lacks the "*" of the operation's path. */
+static bool rest_refuse(const struct setting *s, const char *template)
+{
+	const char *suffix = strrchr(strrchr(template, '/'), '.');
+
+	if (suffix && isalpha((unsigned char)suffix[1]))
+		return reader_refuse(s->r, "InvalidSetting", s->p,
+			"cannot send all calls of %.200s to one file, because it only replaces a prefix; remove it, and let the backend serve %.200s for the paths that it does not know",
+			s->op->template, template);
+	return reader_refuse(s->r, "InvalidSetting", s->p,
+		"would drop the rest of %.200s, which takes any number of segments; write %.200s",
+		s->op->template, pattern_suggest_prefix(s->r->a, template));
+}
+
 /* Checks that the backend's path ends with "*" if, and only if, the operation's does. */
 static bool rest_read(const struct setting *s, struct backend_path *p)
 {
 	const char *own = s->op->template;
 
 	if (str_ends(own, "/*") && !str_ends(p->template, "/*"))
-		return reader_refuse(s->r, "InvalidSetting", s->p,
-			"would drop the rest of %.200s, which takes any number of segments; write %.200s/*",
-			own, str_eq(p->template, "/") ? "" : p->template);
+		return rest_refuse(s, p->template);
 	if (!str_ends(p->template, "/*"))
 		return true;
 	if (!str_ends(own, "/*") || p->has_last_slash)
@@ -132,4 +145,29 @@ void backend_paths_check(struct model *m)
 const char *backend_template(const struct model_operation *op)
 {
 	return op->contract.backend_path ? op->contract.backend_path->template : op->template;
+}
+
+const char *backend_template_below(
+	struct arena *a, const struct model_operation *op, const char *narrower)
+{
+	const struct backend_path *p = op->contract.backend_path;
+	const char *moved = "";
+	size_t n_sources = 0;
+
+	if (!p)
+		return narrower;
+	for (struct span left = span_of(p->template); left.n > 0;) {
+		const struct span segment = segment_cut(&left);
+		struct span text = segment, rest = span_of(str_eq(narrower, "/") ? "" : narrower);
+
+		if (segment_has_parameter(segment) || span_is(segment, "*")) {
+			for (uint32_t i = p->sources[n_sources++]; i > 1; i--)
+				(void)segment_cut(&rest);
+			if (rest.n == 0)
+				break;
+			text = span_is(segment, "*") ? span_from(rest, 1) : segment_cut(&rest);
+		}
+		moved = arena_printf(a, "%s/%.*s", moved, (int)text.n, text.at);
+	}
+	return *moved ? moved : "/";
 }

@@ -13,4 +13,9 @@ void backend_paths_check(struct model *m);
 /* Returns the operation's backendPath, or else its own template. */
 const char *backend_template(const struct model_operation *op);
 
+/* Returns the template to which the operation sends the calls of `narrower`, a template that its
+ * own covers. */
+const char *backend_template_below(
+	struct arena *a, const struct model_operation *op, const char *narrower);
+
 #endif

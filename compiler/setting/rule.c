@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/levels.h"
+#include "compiler/openapi/pattern.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
@@ -109,8 +110,14 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	 * If a prefix cannot have them, the rule must neither apply nor make the API invalid. */
 	if (!rule->is_optional || !rule_find_narrow_field(rule))
 		rule->prefix = rule_prefix_parse(r->a, text);
-	if (rule->prefix)
+	if (rule->prefix) {
+		const char *pattern = pattern_describe(r->a, text);
+
+		/* Any other rule that matches nothing is an error. */
+		if (pattern && rule->is_optional)
+			reader_warn(r, "NotSupported", match, "%s", pattern);
 		return true;
+	}
 	/* The text is a route if it has a shape, and otherwise an operationId. */
 	rule->operation_id = text;
 	rule->shape = rule_route_shape(r->a, text);
