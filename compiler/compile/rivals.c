@@ -8,6 +8,7 @@
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/loss.h"
+#include "compiler/route/wider.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/reading.h"
@@ -42,6 +43,7 @@ struct backend_route {
 	enum move move;
 	bool takes_several; /* it has a wildcard or a multi-segment parameter */
 	bool may_shift;	    /* with "%2F" or ";", a value can add or remove segments */
+	bool is_implied;    /* see closed_routes_add */
 };
 
 struct search {
@@ -107,7 +109,7 @@ static unsigned int methods_withheld(
 	return methods;
 }
 
-static void route_add(
+static struct backend_route *route_add(
 	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
 {
 	const struct backend_path *moved = op ? op->contract.backend_path : NULL;
@@ -137,6 +139,7 @@ static void route_add(
 	r->may_shift = p->matrix || m->contract.allows_encoded_slashes ||
 		       m->contract.allows_encoded_semicolons;
 	vec_add(s->a, &s->all, r);
+	return r;
 }
 
 static void routes_add(struct search *s, struct model *m)
@@ -194,6 +197,36 @@ static size_t routes_mark_moved(struct search *s)
 			vec_add(s->a, &s->moved, r);
 	}
 	return n_by_setting;
+}
+
+/* Nobody writes a backend for a route that calls none. So this adds each such route a second time,
+ * at the backend's path to which the next wider route would have sent its calls. */
+static void closed_routes_add(struct search *s, struct model *m)
+{
+	const struct vec pairs = wider_pairs(m);
+
+	vec_foreach (const struct wider_pair *, pair, &pairs) {
+		const struct model_operation *closed = pair->narrow, *wide = pair->wide;
+		const bool is_there = closed->production == wide->production &&
+				      !closed->contract.backend_path &&
+				      !wide->contract.backend_path;
+
+		if (!operation_is_closed(closed) || operation_is_closed(wide) || is_there)
+			continue;
+		struct model_operation *op = arena_alloc(s->a, sizeof(*op));
+		struct backend_path *path = arena_alloc(s->a, sizeof(*path));
+
+		path->template = backend_template_below(s->a, wide, pair->common);
+		*op = *closed;
+		op->production = wide->production;
+		op->sandbox = wide->sandbox;
+		op->contract.backend_path = path;
+		struct backend_route *r = route_add(s, m, &(struct model_path){ 0 }, op);
+
+		r->withheld = 0;
+		r->is_implied = true;
+		vec_add(s->a, &s->moved, r);
+	}
 }
 
 /* ---- pairs ---- */
@@ -336,7 +369,8 @@ static bool pair_is_separated(
 	const char *narrow = own->path.template, *wide = other->path.template;
 
 	vec_foreach (const struct backend_route *, r, &s->all)
-		if (r->methods & own->methods && template_covers(r->path.template, narrow) &&
+		if (!r->is_implied && r->methods & own->methods &&
+			template_covers(r->path.template, narrow) &&
 			template_covers(wide, r->path.template) &&
 			!template_covers(narrow, r->path.template) &&
 			!template_covers(r->path.template, wide) &&
@@ -346,18 +380,30 @@ static bool pair_is_separated(
 	return false;
 }
 
-/* Adds a note if the route offers all that a stricter one does, which makes its guard useless. */
-static void alias_note(const struct backend_route *own, const struct backend_route *other,
+/* Warns if `own` offers all that a stricter route or operation does. */
+static void alias_check(const struct backend_route *own, const struct backend_route *other,
 	const struct guard_pair *pair)
 {
-	struct reader *r = &own->model->reader;
-	const char *lost = loss_find(pair);
+	if (!operation_is_closed(pair->strict) &&
+		template_covers(own->path.template, other->path.template))
+		loss_warn_alias(pair);
+}
 
-	if (lost && template_covers(own->path.template, other->path.template))
-		reader_note(r, own->op->place,
-			arena_printf(r->a,
-				"lacks %s of %s, and reaches all of its paths at the backend; check backendPath",
-				lost, operation_describe(r->a, pair->strict)));
+/* Warns if a route has a documented path at the backend, and further ones. route/check.h refuses
+ * the same for the callers' paths. */
+static void omitted_paths_check(const struct backend_route *own, const struct backend_route *other)
+{
+	struct reader *r = &own->model->reader;
+
+	if (!own->op->route || own->move == MOVE_NONE || operation_is_closed(own->op) ||
+		(other->op && other->op->route) ||
+		!template_covers(own->path.template, other->path.template) ||
+		template_covers(other->path.template, own->path.template) ||
+		!backend_keys_overlap(&own->keys, &other->keys))
+		return;
+	reader_warn(r, "InvalidRoute", place_get(r, own->op->place, "path"),
+		"leads to %.200s at the document's backend, and so publishes the paths there that the document omits; write a narrower backendPath, such as /static/*, or other backends",
+		own->path.template);
 }
 
 /* Works like pair_check if one of the two is an entry of spec.routes. */
@@ -378,12 +424,20 @@ static bool listed_pair_check(
 		if (own->op->route && has_method &&
 			templates_overlap(own->path.template, other->path.template))
 			loss_warn(&pair, "whose path at the backend some of its calls reach");
-	} else if (has_method && !own->op->route) {
-		return pair_check(s, own, other);
-	} else if (has_method && !pair_is_separated(s, own, other)) {
-		loss_report(&pair, "whose path at the backend all its calls reach");
-		alias_note(own, other, &pair);
+		return false;
 	}
+	if (!has_method)
+		return false;
+	if (!own->op->route && !other->is_implied) {
+		alias_check(own, other, &pair);
+		return pair_check(s, own, other);
+	}
+	if (pair_is_separated(s, own, other))
+		return false;
+	if (other->is_implied)
+		loss_warn_access(&pair, "whose path at the backend all its calls reach");
+	else if (loss_report(&pair, "whose path at the backend all its calls reach"))
+		alias_check(own, other, &pair);
 	return false;
 }
 
@@ -402,6 +456,7 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 	struct vec found = { 0 };
 
 	vec_foreach (struct backend_route *, other, others) {
+		omitted_paths_check(own, other);
 		if (!route_may_reach(own, other))
 			continue;
 		const bool is_listed = pair_has_listed_route(own, other);
@@ -414,6 +469,7 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 			return NULL;
 		if (is_listed || pair_check(s, own, other))
 			vec_add(s->a, &found, &other->path);
+		own->op->contract.had_unknown_rival |= other->is_implied;
 	}
 	if (found.n == 0)
 		return NULL;
@@ -460,6 +516,8 @@ void rivals_find(
 			n_moved, MAX_BACKEND_PATHS);
 		return;
 	}
+	vec_foreach (struct model *, m, models)
+		closed_routes_add(&s, m);
 	vec_foreach (const struct backend_route *, r, &s.all)
 		if (r->op && !r->op->is_hidden && !r->op->is_mocked)
 			r->op->contract.rivals = rivals_of(&s, r);

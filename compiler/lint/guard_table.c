@@ -364,10 +364,11 @@ static const struct guard_advice set_scopes = { "scopes", "[SCOPE]", "[]" };
 static const struct guard_advice set_claims = { "claims", "{NAME: [VALUE]}", "{}" };
 static const struct guard_advice set_ranges = { "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" };
 static const struct guard_advice set_respond = { "respond", "{status: STATUS}", "{}" };
+static const struct guard_advice set_headers = { "headers", "{request: {…}}", "{}" };
 static const struct guard_advice set_limits = { "rateLimits", "[NAME]", "[]" };
 
 static const struct guard guards[] = {
-	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_WARNS, .field = "hidden", .advice = &set_hidden },
+	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_CLOSES | GUARD_WARNS, .field = "hidden", .advice = &set_hidden },
 	{ credentials_lacking, "need no credentials", CREDENTIALS | GUARD_WARNS, .field = "open", .binding = "security", .advice = &set_open },
 	{ credentials_replaced, "accept a sign-in instead of credentials", CREDENTIALS, .field = "signIn", .binding = "security", .advice = &set_sign_in },
 	{ sign_in_lacking, "no longer require a sign-in", ACCESS, .field = "signIn", .advice = &set_sign_in },
@@ -376,8 +377,8 @@ static const struct guard guards[] = {
 	{ scopes_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
 	{ securities_lacking, "accept other credentials", CREDENTIALS | GUARD_WARNS, .field = "security", .binding = "security", .advice = &set_security },
 	{ own_ranges_lacking, "admit other addresses", ACCESS | GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_ranges },
-	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_WARNS, .field = "respond", .binding = "respond", .advice = &set_respond },
-	{ request_header_lacking, "lose a rule for a request header", GUARD_WARNS, .field = "headers", .member = "request", .binding = "headers" },
+	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_CLOSES | GUARD_WARNS, .field = "respond", .binding = "respond", .advice = &set_respond },
+	{ request_header_lacking, "lose a rule for a request header", GUARD_WARNS, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
 	{ scheme_lacking, "accept other credentials", CREDENTIALS | GUARD_IN_SECURITY, .key = "security", .advice = &set_security },
 	{ claim_lacking, "admit callers with other claims", CREDENTIALS | GUARD_WARNS, .field = "claims", .advice = &set_claims },
 	{ further_credentials_lacking, "need only a client certificate", CREDENTIALS, .key = "x-wso2-application-security", .binding = "security", .advice = &set_security },

@@ -28,6 +28,7 @@ enum guard_flag {
 	 * (gateway/core/contract/stricter.h) compares the same guards. */
 	GUARD_OF_ACCESS = 1 << 5,
 	GUARD_OF_CREDENTIALS = 1 << 6, /* a policy that closes an open operation may add it */
+	GUARD_CLOSES = 1 << 7,	       /* it keeps all calls from the backend */
 };
 
 /* How a route keeps a guard, or drops it on purpose. */

@@ -90,3 +90,12 @@ const char *template_comparable(struct arena *a, const struct model_path *p)
 		(void)segment_cut(&left);
 	return arena_printf(a, "%.*s/*", (int)(left.at - lower), lower);
 }
+
+const char **templates_comparable(const struct model *m)
+{
+	const char **templates = arena_alloc(m->reader.a, (m->paths.n + 1) * sizeof(*templates));
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		templates[p_i] = template_comparable(m->reader.a, p);
+	return templates;
+}

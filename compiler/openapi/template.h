@@ -21,4 +21,7 @@ const char *templates_intersect(struct arena *a, const char *x, const char *y);
  * what follows a multi-segment parameter. */
 const char *template_comparable(struct arena *a, const struct model_path *p);
 
+/* Returns the result of template_comparable for each path of the model. */
+const char **templates_comparable(const struct model *m);
+
 #endif

@@ -1,6 +1,7 @@
 #include "compiler/route/loss.h"
 
 #include "compiler/setting/security.h"
+#include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -20,12 +21,41 @@ const struct model_operation *operation_removed(
 	return op;
 }
 
+const struct model_operation *path_operation(
+	const struct model *m, const struct model_path *p, enum method method)
+{
+	return p->removed & method ? operation_removed(m, method, p->template)
+				   : model_path_find_operation(p, method);
+}
+
+bool operation_is_closed(const struct model_operation *op)
+{
+	return op->is_hidden || op->contract.fixed_response;
+}
+
+/* Returns whether the guard closes a route for all calls, which then only decides what happens to
+ * those that no other route takes. With `methods`, such a route is meant to refuse them all. */
+static bool guard_closes_fallback(const struct model_operation *op, const struct guard *g)
+{
+	return g->flags & GUARD_CLOSES && op->route && !op->route->lists_methods &&
+	       str_eq(op->template, "/*") &&
+	       guard_find_rule(op, g->field, NULL) == &op->route->rule;
+}
+
+/* Works like guard_next_weakened, for the guards of access. */
+static const struct guard *loss_next(const struct guard_pair *pair, const struct guard *g)
+{
+	while ((g = guard_next_weakened(pair, g)))
+		if (g->flags & GUARD_OF_ACCESS && !guard_closes_fallback(pair->strict, g))
+			return g;
+	return NULL;
+}
+
 const char *loss_find(const struct guard_pair *pair)
 {
-	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));)
-		if (g->flags & GUARD_OF_ACCESS)
-			return g->find_lacking(pair);
-	return NULL;
+	const struct guard *g = loss_next(pair, NULL);
+
+	return g ? g->find_lacking(pair) : NULL;
 }
 
 static bool operation_has_rule(const struct model_operation *op, const struct model_rule *wanted)
@@ -42,21 +72,27 @@ static bool field_is_stated(const struct guard_pair *pair, const char *field)
 {
 	const struct model_rule *rule = guard_find_rule(pair->lax, field, NULL);
 
-	return rule && !operation_has_rule(pair->strict, rule);
+	return setting_joins_route(pair->lax, rule, field) ||
+	       (rule && !operation_has_rule(pair->strict, rule));
 }
 
 /* Returns the value that `strict` has for the field, as the author could write it. */
-static const char *value_of(const struct guard_pair *pair, const char *field, const char *example)
+static const char *value_of(const struct guard_pair *pair, const struct guard *g)
 {
 	struct arena *a = pair->lax_model->reader.a;
-	const struct model_rule *rule = guard_find_rule(pair->strict, field, NULL);
-	const struct json *value = rule ? json_get(rule->place.at, field) : NULL;
+	const char *field = g->advice->field;
+	const struct model_rule *rule = guard_find_rule(pair->strict, field, g->member);
 
-	if (!value && str_eq(field, "scopes") && pair->strict->scopes->n > 0)
+	if (setting_joins_route(pair->strict, rule, field) && operation_has_rule(pair->lax, rule))
+		rule = &pair->strict->route->rule;
+	const struct json *value = rule ? json_path(rule->place.at, field, g->member, NULL) : NULL;
+
+	if (!value && g->flags & GUARD_IS_SCOPE && pair->strict->scopes->n > 0)
 		value = json_of_texts(a, pair->strict->scopes);
-	const char *text = value ? json_text(a, value) : example;
-
-	return strlen(text) <= 100 ? text : example;
+	if (!value || strlen(json_text(a, value)) > 100)
+		return g->advice->example;
+	return g->member ? arena_printf(a, "{%s: %s}", g->member, json_text(a, value))
+			 : json_text(a, value);
 }
 
 static const char *list_add(struct arena *a, const char *list, const char *word, const char *item)
@@ -76,37 +112,86 @@ static bool loss_is_by_policy(const struct guard_pair *pair, const struct guard 
 	       (field_is_stated(pair, "open") || field_is_stated(pair, "signIn"));
 }
 
+/* Returns whether `strict` may have the guard only because a rule for a prefix joins its route's
+ * value. Such a rule once replaced that value, and lists that were valid then must stay so. */
+static bool loss_is_by_joining(const struct guard_pair *pair, const char *field)
+{
+	const struct model_rule *rule = guard_find_rule(pair->strict, field, NULL);
+
+	return setting_joins_route(pair->strict, rule, field) &&
+	       (!json_first(json_get(rule->place.at, field)) ||
+		       guard_find_rule(pair->lax, field, NULL));
+}
+
+/* The guards of access that `lax` lacks. Each text is a list for a message, or NULL. */
+struct loss {
+	struct vec fields; /* const char * */
+	const char *lacking;
+	const char *keeping;
+	const char *dropping;
+	bool is_error;
+};
+
+static struct loss loss_collect(const struct guard_pair *pair, bool accepts_exceptions)
+{
+	struct arena *a = pair->lax_model->reader.a;
+	struct loss loss = { 0 };
+
+	for (const struct guard *g = NULL; (g = loss_next(pair, g));) {
+		const char *field = g->advice->field;
+
+		if (vec_has_str(&loss.fields, field) || loss_is_by_policy(pair, g) ||
+			(accepts_exceptions && field_is_stated(pair, field)))
+			continue;
+		vec_add(a, &loss.fields, arena_dup(a, field));
+		loss.lacking = list_add(a, loss.lacking, " and ", g->find_lacking(pair));
+		loss.keeping = list_add(
+			a, loss.keeping, ", ", arena_printf(a, "%s: %s", field, value_of(pair, g)));
+		loss.dropping = list_add(a, loss.dropping, ", ",
+			arena_printf(a, "%s: %s", field, g->advice->exception));
+		loss.is_error |= !loss_is_by_joining(pair, field);
+	}
+	return loss;
+}
+
 const char *loss_describe(const struct guard_pair *pair, const char *relation)
 {
 	struct reader *r = &pair->lax_model->reader;
-	const char *lacking = NULL, *keeping = NULL, *dropping = NULL;
-	struct vec listed = { 0 };
+	const struct loss loss = loss_collect(pair, true);
 
-	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
-		const struct guard_advice *f = g->advice;
-
-		if (!(g->flags & GUARD_OF_ACCESS) || vec_has_str(&listed, f->field) ||
-			field_is_stated(pair, f->field) || loss_is_by_policy(pair, g))
-			continue;
-		vec_add(r->a, &listed, arena_dup(r->a, f->field));
-		lacking = list_add(r->a, lacking, " and ", g->find_lacking(pair));
-		keeping = list_add(r->a, keeping, ", ",
-			arena_printf(
-				r->a, "%s: %s", f->field, value_of(pair, f->field, f->example)));
-		dropping = list_add(
-			r->a, dropping, ", ", arena_printf(r->a, "%s: %s", f->field, f->exception));
-	}
-	if (!lacking)
+	if (!loss.lacking)
 		return NULL;
 	return arena_printf(r->a,
 		"lacks %s of %s, %s; add %s to this route, or make it an exception with %s",
-		lacking, operation_describe(r->a, pair->strict), relation, keeping, dropping);
+		loss.lacking, operation_describe(r->a, pair->strict), relation, loss.keeping,
+		loss.dropping);
+}
+
+void loss_warn_access(const struct guard_pair *pair, const char *relation)
+{
+	struct reader *r = &pair->lax_model->reader;
+	const struct loss loss = loss_collect(pair, true);
+
+	/* The route's own place is kept for errors, because a place gets only one message. */
+	if (loss.lacking)
+		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, loss.fields.at[0]),
+			"%s", loss_describe(pair, relation));
+}
+
+void loss_warn_alias(const struct guard_pair *pair)
+{
+	struct reader *r = &pair->lax_model->reader;
+	const struct loss loss = loss_collect(pair, false);
+
+	if (loss.lacking)
+		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, "backendPath"),
+			"lacks %s of %s, and reaches all of its paths at the backend; set %s here, or give one of the two other backends or a narrower backendPath",
+			loss.lacking, operation_describe(r->a, pair->strict), loss.keeping);
 }
 
 void loss_warn(const struct guard_pair *pair, const char *relation)
 {
 	struct reader *r = &pair->lax_model->reader;
-	const struct model_rule *headers = guard_find_rule(pair->strict, "headers", NULL);
 
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
 		const struct guard_advice *f = g->advice;
@@ -116,23 +201,16 @@ void loss_warn(const struct guard_pair *pair, const char *relation)
 		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, f->field),
 			"lacks %s of %s, %s; add %s: %s to this route, or make it an exception with %s: %s",
 			g->find_lacking(pair), operation_describe(r->a, pair->strict), relation,
-			f->field, value_of(pair, f->field, f->example), f->field, f->exception);
+			f->field, value_of(pair, g), f->field, f->exception);
 	}
-	if (headers && json_first(json_get(headers->place.at, "headers")) &&
-		!operation_has_rule(pair->lax, headers) && !field_is_stated(pair, "headers"))
-		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, "headers"),
-			"lacks the header rules of %s, %s; add headers: %s to this route, or make it an exception with headers: {}",
-			operation_describe(r->a, pair->strict), relation,
-			value_of(pair, "headers", "{…}"));
 }
 
-void loss_report(const struct guard_pair *pair, const char *relation)
+bool loss_report(const struct guard_pair *pair, const char *relation)
 {
-	const char *text = loss_describe(pair, relation);
-
-	if (text)
-		reader_refuse(
-			&pair->lax_model->reader, "GuardDropped", pair->lax->place, "%s", text);
-	else
-		loss_warn(pair, relation);
+	if (loss_collect(pair, true).is_error)
+		return reader_refuse(&pair->lax_model->reader, "GuardDropped", pair->lax->place,
+			"%s", loss_describe(pair, relation));
+	loss_warn_access(pair, relation);
+	loss_warn(pair, relation);
+	return true;
 }

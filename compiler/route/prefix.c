@@ -48,8 +48,9 @@ static unsigned int methods_reaching(const struct check *c, size_t i)
 	vec_foreach (const struct model_path *, p, &c->m->paths) {
 		const char *template = c->templates[p_i];
 		/* A path with segments after its multi-segment parameter takes only some calls. */
-		const bool takes_all = template_covers(template, common) &&
-				       contract_template_takes_rest(p->template, p->spanning);
+		const bool takes_all =
+			template_covers(template, common) &&
+			(!p->spanning || contract_template_takes_rest(p->template, p->spanning));
 
 		if (takes_all && route_template_precedes(template, c->templates[i]))
 			methods &= p->is_route && wide->is_route
@@ -106,6 +107,46 @@ static void wider_report(const struct check *c, const struct model_operation *wi
 		reader_refuse(r, "InvalidRule", match, "%s", text);
 }
 
+/* Warns if a parameter of path i, which the rule does not select, takes calls below the prefix. A
+ * document's parameter gets a note, because its backend usually tells such paths apart. */
+static void parameter_check(const struct check *c, size_t i)
+{
+	struct reader *r = &c->m->reader;
+	const struct model_path *p = c->m->paths.at[i];
+
+	if (!strchr(p->template, '{') || template_covers(c->rule->prefix, p->template) ||
+		!templates_overlap(c->rule->prefix, p->template))
+		return;
+	const unsigned int reaching = methods_reaching(c, i);
+	const struct model_operation *missed = NULL;
+	const char *methods = NULL;
+
+	vec_foreach (const struct model_operation *, op, &p->operations) {
+		if (!(op->method & reaching) || op->contract.fixed_response)
+			continue;
+		missed = op;
+		methods = methods ? arena_printf(r->a, "%s, %s", methods, method_name(op->method))
+				  : method_name(op->method);
+	}
+	if (!missed)
+		return;
+	const struct place match = place_get(r, c->rule->place, "match");
+	const char *common = templates_intersect(r->a, c->rule->prefix, p->template);
+	const char *text =
+		arena_printf(r->a, "\"%.200s\" does not apply to the calls below it that %s takes",
+			c->rule->prefix, operation_describe(r->a, missed));
+
+	if (p->is_route)
+		reader_warn(r, "GuardDropped", match,
+			"%s; add the route {path: \"%.200s\", methods: [%s]} with the same settings",
+			text, common, methods);
+	else if (operation_has_same_backend(c, missed))
+		reader_note(r, match,
+			arena_printf(r->a,
+				"%s; declare %.200s in the document if it needs the rule", text,
+				common));
+}
+
 static void selection_add(struct check *c, const struct model *m, const struct model_rule *rule)
 {
 	vec_foreach (const struct model_operation *, op, &rule->operations) {
@@ -118,16 +159,7 @@ static void selection_add(struct check *c, const struct model *m, const struct m
 	}
 }
 
-static const char **templates_of(const struct model *m)
-{
-	const char **templates = arena_alloc(m->reader.a, (m->paths.n + 1) * sizeof(*templates));
-
-	vec_foreach (const struct model_path *, p, &m->paths)
-		templates[p_i] = template_comparable(m->reader.a, p);
-	return templates;
-}
-
-/* Checks rule i. `templates` has the result of templates_of for each model. */
+/* Checks rule i. `templates` has the result of templates_comparable for each model. */
 static void rule_check(const struct vec *models, const struct vec *templates, size_t i)
 {
 	struct check c = { 0 };
@@ -143,6 +175,8 @@ static void rule_check(const struct vec *models, const struct vec *templates, si
 
 		if (wider)
 			wider_report(&c, wider);
+		for (size_t k = 0; !wider && k < m->paths.n; k++)
+			parameter_check(&c, k);
 	}
 }
 
@@ -157,7 +191,7 @@ void prefixes_check(const struct vec *models)
 			continue;
 		while (templates.n < models->n)
 			vec_add(first->reader.a, &templates,
-				(void *)templates_of(models->at[templates.n]));
+				(void *)templates_comparable(models->at[templates.n]));
 		rule_check(models, &templates, i);
 	}
 }

@@ -7,7 +7,8 @@
 #include "compiler/openapi/model.h"
 
 /* Refuses each such rule. An optional rule beside a documented wildcard only gets a warning,
- * because earlier releases accepted it. The requirements are those of routes_check. */
+ * because earlier releases accepted it. A route with parameters that takes such calls gets a
+ * warning, too. The requirements are those of routes_check. */
 void prefixes_check(const struct vec *models);
 
 #endif

@@ -85,10 +85,8 @@ void routes_put(struct model *m, struct contract_api *api)
 {
 	if (m->routes.n == 0)
 		return;
-	const char **templates = arena_alloc(m->reader.a, m->paths.n * sizeof(*templates));
+	const char **templates = templates_comparable(m);
 
-	vec_foreach (const struct model_path *, p, &m->paths)
-		templates[p_i] = template_comparable(m->reader.a, p);
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
 		if (p->is_route)

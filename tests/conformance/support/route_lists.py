@@ -73,10 +73,16 @@ def route_make(chance, second_backend):
 
 
 def narrower_make(chance, wide):
-    """Returns a route below another one, as people write it: without the backend and its path."""
-    path = wide["path"].removesuffix("*") + chance.choice("ab")
+    """Yields a route below another one, as people write it: without the backend and its path. Sometimes it also
+    yields a route that leads to where the wider one would have sent those calls."""
+    name = chance.choice("ab")
+    path = wide["path"].removesuffix("*") + name
     settings = chance.choice([*GUARDS[4:], *GUARDS[4:], *GUARDS[:2], {}])
-    return chance.choice([{"path": path + "/*"}, {"path": path + "/*"}, {"path": path, "methods": ["GET"]}]) | settings
+    yield chance.choice([{"path": path + "/*"}, {"path": path + "/*"}, {"path": path, "methods": ["GET"]}]) | settings
+    if chance.random() < 0.3:
+        target = wide.get("backendPath", wide["path"]).replace("{p}", "a").removesuffix("*") + name + "/*"
+        alias = {field: value for field, value in wide.items() if field not in ("hidden", "respond")}
+        yield alias | {"path": "/z/*", "backendPath": target}
 
 
 def document_make(seed):
@@ -93,8 +99,12 @@ def spec_make(chance, ports, document=()):
     candidates = [route_make(chance, second) for _ in range(chance.randint(2, 6))]
     if chance.random() < 0.6:
         candidates[0] = {field: value for field, value in candidates[0].items() if field not in ("methods", "backendPath")} | {"path": "/*"}
-    candidates += [narrower_make(chance, route) for route in candidates
-                   if route["path"].endswith("/*") and route["path"].count("/") < 3 and chance.random() < 0.25]
+    for route in list(candidates):
+        if route["path"].endswith("/*") and route["path"].count("/") < 3 and chance.random() < 0.25:
+            candidates += narrower_make(chance, route)
+    has_chain = chance.random() < 0.1  # of routes that the rule for "/z/*" below selects
+    if has_chain:
+        candidates += [{"path": "/z/*"} | EXCEPTIONS | GUARDS[0] | GUARDS[1], {"path": "/z/a/*"} | chance.choice([{}, EXCEPTIONS])]
     candidates = [route for route in candidates if route["path"] not in [own["path"] for own in document]] or [{"path": "/z/*"}]
     for route, documented in itertools.product(candidates, document):
         if extent(split(documented["path"])) <= extent(split(route["path"])) and chance.random() < 0.95:
@@ -109,7 +119,9 @@ def spec_make(chance, ports, document=()):
     below = split(chance.choice(routes)["path"].replace("{p}", chance.choice(["{p}", "a", "b"])).removesuffix("*"))
     prefix = "/" + "/".join((*below[:chance.choice([1, 2])], "*"))
     selected = [route for route in routes if is_below(split(route["path"]), prefix)]
-    if chance.random() < 0.5:
+    if has_chain:
+        rules.append({"match": "/z/*"} | OF_PREFIXES[0] | OF_PREFIXES[1])
+    elif chance.random() < 0.5:
         rules.append({"match": prefix} | ({} if selected else {"optional": True}) | chance.choice(OF_PREFIXES))
     if chance.random() < 0.3:  # The operation is removed, or was never there.
         absent = f"{document[0]['methods'][0]} {document[0]['path']}" if document else "absent"

@@ -202,7 +202,10 @@ class Model:
             for method in () if own.is_documented else filter(own.forwards, own.methods):
                 for closed, wide in self.closed_pairs(own.port, method):
                     is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
-                    if is_reached and self.is_inside(own, closed, wide) and own.loses(method, closed.guards(method) & CLOSING):
+                    # Only the next wider route at the backend counts, as in is_next_wider_at_backend.
+                    is_next = not any(route.port == own.port and extent(own.backend_path) < extent(route.backend_path)
+                                      and self.is_inside(route, closed, wide) for route in self.routes if method in route.methods)
+                    if is_reached and is_next and self.is_inside(own, closed, wide) and own.loses(method, closed.guards(method) & CLOSING):
                         yield own.index, "closed path"
         for index, rule in enumerate(self.rules):
             for path, method in itertools.product(extent(split(rule["match"])) if rule["match"][0] == "/" else (), ALL_METHODS):
@@ -290,6 +293,8 @@ class Model:
                 continue
             if method in route.methods:
                 found |= route.guards_below(method)
+            elif route.is_documented:  # The document omits this method, which `warnings` covers.
+                continue
             elif not any(method in other.methods and (other.path, other.backend_path) == (route.path, route.backend_path) for other in naming):
                 found = found.union(*(route.guards_below(other) for other in route.methods))
         for closed, wide in self.closed_pairs(own.port, method):

@@ -12,6 +12,8 @@
 #define OFFICE "sourceRanges: {allow: [10.0.0.0/8]}"
 #define ANYWHERE "sourceRanges: {allow: [0.0.0.0/0, '::/0']}"
 #define WEB "backends: [{url: 'http://web'}]"
+#define APP "backends: [{url: 'http://app'}]"
+#define ELSEWHERE "whose calls it takes to another backend"
 #define ORDERS                                                                                                     \
 	"{openapi: 3.0.0, info: {title: T, version: v1}, x-wso2-basePath: /, x-apim-removed: ['GET /internal/*']," \
 	"paths: {/admin/users: {get: {}}, '/orders/{id}': {get: {security: [{login: [read]}]}}}}"
@@ -108,6 +110,15 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: /a/*}, {path: /a/**}", "spec.routes[1]: takes the same calls as spec.routes[0]" },
 		{ "{path: '/{a}', methods: [GET, PUT]}, {path: '/{b}', methods: [PUT]}", "spec.routes[1]: takes the same calls" },
 		{ "{path: /a/*, backendPath: /v1}", "write /v1/*" },
+		{ "{path: /a/*, backendPath: /v1.0}", "write /v1.0/*" },
+		{ "{path: '/{t}/*', backendPath: '/v1/{t}'}", "write /v1/{t}/*" },
+		{ "{path: /*, backendPath: /index.html}", "cannot send all calls of /* to one file" },
+		{ "{path: '/brand/{id?}'}", "write a path such as /brand/*" },
+		{ "{path: '/{t}/brand/{id?}'}", "write a path such as /{t}/brand/*" },
+		{ "{path: '/api/[1-9][0-9]*/*'}", "write a path such as /api/*" },
+		{ "{path: '/api/v[0-9]*'}", "write a path such as /api/*" },
+		{ "{path: '/shop(/|$)(.*)'}", "write a path such as /shop/*" },
+		{ "{path: '/shop/.+'}", "is a regular expression, which routes do not support; write a path such as /shop/*" },
 		{ "{path: /a, methods: [GET], backendPath: /v1/*}", "only for a path that ends with /*" },
 	};
 
@@ -133,13 +144,12 @@ static void a_narrower_route_keeps_each_guard_or_states_its_exception(void **sta
 		{ "{path: /a/*, open: false}, {path: /a/b/*}", "lacks the credentials", "{match: '*', open: true}" },
 		/* Only the next wider route of the same backend counts. */
 		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " ANYWHERE "}, {path: /a/b/c/*}" },
-		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB "}" },
-		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB "}, {path: /a/b/c/*}", "spec.routes[2]: lacks" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB ", " ANYWHERE "}, {path: /a/b/c/*, " APP "}", "spec.routes[2]: lacks" },
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}", "spec.routes[1]: lacks" },
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}, {path: /acme/admin/*, " OFFICE "}" },
 		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*}", "spec.routes[1]: lacks the source ranges of the route GET /o/{id}, whose calls with more" },
 		{ "{path: '/o/{id}', methods: [GET], scopes: [x]}, {path: /o/*}", "warning: spec.routes[1].path: lacks the scope" },
-		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*, " WEB "}" },
+		{ "{path: '/o/{id}', methods: [GET], " OFFICE ", " APP "}, {path: /o/*, " WEB "}" },
 		{ "{path: '/{code}', methods: [GET]}, {path: /*, open: true}" },
 	};
 
@@ -155,9 +165,9 @@ static void a_backend_is_recognized_by_each_of_its_names(void **state UNUSED)
 		{ BELOW("{url: 'http://app.shop.svc.cluster.local.'}"), "lacks" },
 		{ BELOW("{url: 'http://web'}, {url: 'http://app.shop.svc'}"), "lacks" },
 		{ BELOW("{targetEndpoint: app}"), "lacks" },
-		{ BELOW("{url: 'http://app:81'}") },
-		{ BELOW("{url: 'http://app.other.svc'}") },
-		{ BELOW("{url: 'http://app.example.com'}") },
+		{ BELOW("{url: 'http://app:81'}"), ELSEWHERE },
+		{ BELOW("{url: 'http://app.other.svc'}"), ELSEWHERE },
+		{ BELOW("{url: 'http://app.example.com'}"), ELSEWHERE },
 	};
 
 	examples_check(NULL, examples, ARRAY_LEN(examples));
@@ -190,6 +200,11 @@ static void a_route_neither_covers_a_document_nor_takes_its_guarded_calls(void *
 		{ "{path: /orders/export, methods: [GET], scopes: [read]}" },
 		{ "{path: /internal/status, methods: [GET]}", "lacks the setting hidden of GET /internal/*" },
 		{ "{path: /all/*, backendPath: /orders/7/*, open: true}" },
+		{ "{path: /site/*, backendPath: /*, open: true}", "warning: spec.routes[0].path: leads to /* at the document's backend, and so publishes the paths there that the document omits" },
+		{ "{path: /site/*, backendPath: /admin/*}", "leads to /admin/* at" },
+		{ "{path: /site/*, backendPath: /*, " WEB "}" },
+		{ "{path: /users, methods: [GET], backendPath: /admin/users}" },
+		{ "{path: /orders/export, methods: [GET], " WEB "}", "warning: spec.routes[0].scopes: lacks the scope \"read\" of GET /orders/{id}, " ELSEWHERE },
 	};
 
 	examples_check(ORDERS, examples, ARRAY_LEN(examples));
@@ -199,12 +214,86 @@ static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
 {
 #define MARKED "{path: /a/*, headers: {request: {set: {X-Zone: a}}}}"
 	static const char *const examples[][N_COLUMNS] = {
-		{ MARKED ", {path: /a/b/*}", "warning: spec.routes[1].headers: lacks the header rules of the route /a/*" },
+		{ MARKED ", {path: /a/b/*}", "warning: spec.routes[1].headers: lacks the rule for the request header \"X-Zone\" of the route /a/*" },
+		{ "{path: /a/*, headers: {request: {remove: [A]}, response: {remove: [B]}}}, {path: /a/b/*}", "add headers: {request: {\"remove\":[\"A\"]}} to" },
+		{ "{path: /*, headers: {response: {set: {Content-Security-Policy: a}}}}, {path: /a/*}" },
+		{ "{path: /*}, {path: /a/*, backendPath: /b/*, headers: {response: {remove: [Content-Disposition]}}}" },
 		{ MARKED ", {path: /a/b/*, headers: {}}" },
 		{ MARKED ", {path: /a/b/*, " WEB "}" },
 		{ MARKED ", {path: /b/*, backendPath: /*}", "warning: spec.routes[1].headers: lacks" },
 		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*}", "warning: spec.routes[1].rateLimits: lacks the limit \"few\"" },
 		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*, rateLimits: []}" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_route_that_probably_does_not_mean_what_it_says_gets_a_warning(void **state UNUSED)
+{
+#define SETS(value) "{path: /*, headers: {request: {set: {X-A: '" value "'}}}}"
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, " WEB "}",
+		  "warning: spec.routes[1].claims: lacks the claim \"sub\" of the route /a/*, " ELSEWHERE "; add claims: {\"sub\":[\"x\"]}" },
+		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, claims: {}, " WEB "}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/*, methods: [PUT], " WEB "}", ELSEWHERE },
+		{ "{path: /*, open: true}, {path: /api/*, backendPath: /*}",
+		  "warning: spec.routes[0].backendPath: lacks the credentials of the route /api/*, and reaches all of its paths at the backend; set open: false" },
+		{ "{path: /a/*, open: true}, {path: /api/*, backendPath: /*}" },
+		{ "{path: /old/*, respond: {status: 410}}, {path: /new/*, backendPath: /old/*, respond: {}}" },
+		/* A narrower route inherits no target. */
+		{ "{path: /a/*, backendPath: /v1/*}, {path: /a/B/*}",
+		  "warning: spec.routes[1].backendPath: is missing, so the backend gets another path than from the route /a/*; add backendPath: \"/v1/B/*\", or backendPath: \"/a/B/*\"" },
+		{ "{path: '/{t}/a/*', backendPath: '/x/{t}/*'}, {path: '/{u}/a/{id}', methods: [GET]}", "add backendPath: \"/x/{u}/{id}\"" },
+		{ "{path: /a/*, backendPath: /*}, {path: /a, methods: [GET]}", "add backendPath: \"/\"," },
+		{ "{path: /*, backendPath: /v1/*}, {path: /a/*}", "add backendPath: \"/v1/a/*\"" },
+		{ "{path: /a/*, backendPath: /v1/*}, {path: /a/b/*, backendPath: /a/b/*}" },
+		{ "{path: /a/*, " WEB "}, {path: /a/b/*}", "warning: spec.routes[1].backends: is missing, so this route sends calls of the route /a/* to the API's backend; add backends: [{\"url\":\"http://web\"}]" },
+		{ "{path: /a/*, " WEB "}, {path: /a/b/*, " APP "}" },
+		{ "{path: /a/*, " APP "}, {path: /a/b/*}" },
+		{ "{path: /a/*, " WEB ", backendPath: /*}, {path: /a/b/*, hidden: true}" },
+		{ "{path: /*, " WEB ", backendPath: /site/*}, {path: /a/*}" },
+		/* Other gateways' patterns and variables. */
+		{ "{path: '/api/(admin|internal)/*'}", "warning: spec.routes[0].path: is \"/api/(admin|internal)/*\", which is matched literally and not as a regular expression; write an entry for each path, or \"/api/{segment2}/*\"" },
+		{ "{path: '/api/v[0-9]/*'}", "matched literally" },
+		{ "{path: '/api/.+/*'}", "matched literally" },
+		{ "{path: '/login$', methods: [GET]}", "matched literally" },
+		{ "{path: /a/*}", "spec.operations[0].match: is", "{match: '/(b|c)/*', optional: true, scopes: [x]}" },
+		{ "{path: '/Products({id})/*'}, {path: /$metadata, methods: [GET]}, {path: /c++/*}, {path: /a%7Cb/*}" },
+		{ SETS("$scheme://$host"), "warning: spec.routes[0].headers.request.set.X-A: has a variable of nginx" },
+		{ SETS("a ${tenant}"), "has a variable of nginx" },
+		{ "{path: /*, headers: {response: {set: {X-A: $http_origin}}}}", "has a variable of nginx" },
+		{ "{path: /*, respond: {status: 301, headers: {Location: 'https://a$request_uri'}}}", "has a variable of nginx" },
+		{ SETS("$5 a bag, US$, $filter, $") },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback(void **state UNUSED)
+{
+#define INTERNAL "{path: /a/*, backendPath: /v1/*}, {path: /a/b/*, hidden: true}"
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /*, respond: {status: 404}}, {path: /a/*}, {path: /b/*, backendPath: /*}" },
+		{ "{path: /*, hidden: true}, {path: /a/*}, {path: /b/*, " WEB "}" },
+		{ "{path: /*, hidden: true, " OFFICE "}, {path: /a/*}", "spec.routes[1]: lacks the source ranges of" },
+		{ "{path: /*, methods: [DELETE], respond: {status: 403}}, {path: /a/*}", "spec.routes[1]: lacks the setting respond" },
+		{ "{path: /*}, {path: /a/*}", "spec.routes[1]: lacks the setting hidden", "{match: DELETE /*, hidden: true}" },
+		{ INTERNAL },
+		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*}", "warning: spec.routes[2].hidden: lacks the setting hidden of the route /a/b/*" },
+		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*, hidden: false}" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_scope_that_a_prefix_once_replaced_makes_no_list_invalid(void **state UNUSED)
+{
+#define USER "{match: /a/*, scopes: [user]}"
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /a/*}, {path: /a/b/*, scopes: [admin]}", NULL, USER },
+		{ "{path: /a/b/*, scopes: [admin]}, {path: /a/b/c/*}", "warning: spec.routes[1].scopes: lacks the scope \"admin\" of the route /a/b/*, whose calls it takes; add scopes: [\"admin\"]", USER },
+		{ "{path: /a/b/*, scopes: [admin]}, {path: /a/b/c/*, scopes: []}", NULL, USER },
+		{ "{path: /a/b/*, scopes: [admin]}, {path: /c/*, backendPath: /a/b/c/*}", "spec.routes[1]: lacks the scope", USER },
 	};
 
 	examples_check(NULL, examples, ARRAY_LEN(examples));
@@ -222,18 +311,18 @@ static void a_policy_that_closes_a_route_makes_no_list_invalid(void **state UNUS
 	assert_true(found.warnings > 0);
 }
 
-static void an_open_route_with_all_paths_of_a_guarded_one_gets_a_note(void **state UNUSED)
+static void encoded_slashes_beside_an_authorization_service_need_a_decision(void **state UNUSED)
 {
+#define ASKS "authorization: {url: 'http://opa'}, routes: [{path: /docs/*}]"
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct toolkit_diagnostics found = compile(
-		a, NULL, "routes: [{path: /*, open: true}, {path: /api/*, backendPath: /*}]");
+	const struct toolkit_diagnostics found = compile(a, NULL, ASKS);
 
-	assert_int_equal(found.notes.n, 1);
-	assert_non_null(strstr(
-		found.notes.at[0], "spec.routes[0]: lacks the credentials of the route /api/*"));
-	found = compile(
-		a, NULL, "routes: [{path: /a/*, open: true}, {path: /api/*, backendPath: /*}]");
-	assert_int_equal(found.notes.n, 0);
+	assert_int_equal(found.list.n, 1);
+	assert_non_null(strstr(toolkit_diagnostic_text(a, found.list.at[0]),
+		"warning: spec.encodedSlashes: is true by default"));
+	assert_int_equal(compile(a, NULL, ASKS ", encodedSlashes: true").list.n, 0);
+	assert_int_equal(compile(a, NULL, ASKS ", encodedSlashes: false").list.n, 0);
+	assert_int_equal(compile(a, ORDERS, ASKS).list.n, 0);
 }
 
 static void validation_without_a_document_gets_a_warning(void **state UNUSED)
@@ -273,7 +362,11 @@ int main(void)
 		cmocka_unit_test(a_route_neither_covers_a_document_nor_takes_its_guarded_calls),
 		cmocka_unit_test(a_lost_limit_or_header_rule_gets_only_a_warning),
 		cmocka_unit_test(a_policy_that_closes_a_route_makes_no_list_invalid),
-		cmocka_unit_test(an_open_route_with_all_paths_of_a_guarded_one_gets_a_note),
+		cmocka_unit_test(a_route_that_probably_does_not_mean_what_it_says_gets_a_warning),
+		cmocka_unit_test(
+			a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback),
+		cmocka_unit_test(a_scope_that_a_prefix_once_replaced_makes_no_list_invalid),
+		cmocka_unit_test(encoded_slashes_beside_an_authorization_service_need_a_decision),
 		cmocka_unit_test(validation_without_a_document_gets_a_warning),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};

@@ -122,9 +122,27 @@ static void a_prefix_that_holds_for_all_its_calls_is_accepted(void **state UNUSE
 		{ NULL, "routes: [{path: /*, respond: {status: 404}}, {path: /admin/x/*, respond: {}}], " GUARD,
 			"" },
 		{ NULL,
-			"routes: [path: /*, {path: /a/*, " WEB "}, path: /a/b/c/*], "
+			"routes: [path: /*, {path: /a/*, " WEB
+			"}, {path: /a/b/c/*, backends: [url: 'http://t']}], "
 			"operations: [{match: /a/b/*, scopes: [a]}]",
 			"" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_compiles(cases[i], true);
+}
+
+static void a_prefix_that_misses_a_route_with_parameters_gets_a_warning(void **state UNUSED)
+{
+#define ITEMS "routes: [path: /admin/settings/*, {path: '/{kind}/{id}', methods: [GET, DELETE]}"
+	static const char *const cases[][3] = {
+		{ NULL, ITEMS "], " GUARD,
+			"warning: " MISSED "the route GET,DELETE /{kind}/{id} takes; "
+			"add the route {path: \"/admin/{id}\", methods: [GET, DELETE]}" },
+		{ NULL, ITEMS ", {path: '/admin/{id}', methods: [GET, DELETE]}], " GUARD, "" },
+		{ NULL, "routes: [path: /admin/x/*, path: '/{t}/files/*'], " GUARD,
+			"{path: \"/admin/files/*\"" },
+		{ NULL, "routes: [path: /admin/*, path: '/{t}/files/*'], " GUARD, "" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
@@ -159,6 +177,7 @@ int main(void)
 		cmocka_unit_test(a_prefix_selects_whole_segments),
 		cmocka_unit_test(a_prefix_that_would_open_or_miss_calls_is_refused),
 		cmocka_unit_test(a_prefix_that_holds_for_all_its_calls_is_accepted),
+		cmocka_unit_test(a_prefix_that_misses_a_route_with_parameters_gets_a_warning),
 		cmocka_unit_test(a_released_optional_rule_leaves_its_api_valid),
 	};
 

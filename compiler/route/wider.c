@@ -1,0 +1,151 @@
+#include "compiler/route/wider.h"
+
+#include "compiler/openapi/backend_key.h"
+#include "compiler/openapi/template.h"
+#include "compiler/route/loss.h"
+#include "compiler/setting/backend_path.h"
+#include "compiler/setting/setting.h"
+#include "gateway/core/http/route.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+struct search {
+	const struct model *m;
+	const char **templates; /* the result of template_comparable for each path */
+	struct vec pairs;
+};
+
+static void pair_add(struct search *s, struct wider_pair pair)
+{
+	struct wider_pair *copy = arena_alloc(s->m->reader.a, sizeof(*copy));
+
+	*copy = pair;
+	vec_add(s->m->reader.a, &s->pairs, copy);
+}
+
+/* Returns an operation of the path's route without `methods`, if that route would have op's method
+ * but for op. Otherwise it returns NULL. */
+static const struct model_operation *general_find(
+	const struct model_path *p, const struct model_operation *op)
+{
+	if (!op->route->lists_methods || op->method == METHOD_QUERY)
+		return NULL;
+	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+		const struct model_operation *other =
+			model_path_find_operation(p, (enum method)method);
+
+		if (other && !other->route->lists_methods)
+			return other;
+	}
+	return NULL;
+}
+
+/* Returns whether a third path would get all calls of the pair before path `wide`. */
+static bool pair_is_intercepted(
+	const struct search *s, size_t narrow, size_t wide, const struct wider_pair *pair)
+{
+	vec_foreach (const struct model_path *, p, &s->m->paths)
+		if (p_i != narrow && template_covers(s->templates[p_i], pair->common) &&
+			route_template_precedes(s->templates[p_i], s->templates[wide]) &&
+			path_operation(s->m, p, pair->narrow->method))
+			return true;
+	return false;
+}
+
+/* Adds the pairs of an operation of path `own`. */
+static void operation_add(struct search *s, size_t own, const struct model_operation *op)
+{
+	const struct model_operation *general = general_find(s->m->paths.at[own], op);
+	const char *template = s->templates[own];
+
+	if (general) {
+		pair_add(s, (struct wider_pair){ op, general, template });
+		return;
+	}
+	vec_foreach (const struct model_path *, p, &s->m->paths) {
+		if (!templates_overlap(template, s->templates[p_i]) ||
+			!route_template_precedes(template, s->templates[p_i]))
+			continue;
+		const struct wider_pair pair = { op, path_operation(s->m, p, op->method),
+			templates_intersect(s->m->reader.a, s->templates[p_i], template) };
+
+		if (pair.wide && !pair_is_intercepted(s, own, p_i, &pair))
+			pair_add(s, pair);
+	}
+}
+
+struct vec wider_pairs(const struct model *m)
+{
+	if (m->routes.n == 0)
+		return (struct vec){ 0 };
+	struct search s = { m, .templates = templates_comparable(m) };
+
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		if (!p->is_route)
+			continue;
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			operation_add(&s, p_i, op);
+		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
+			operation_add(&s, p_i, op);
+	}
+	return s.pairs;
+}
+
+/* ---- warnings ---- */
+
+static void backends_check(struct model *m, const struct wider_pair *pair)
+{
+	struct reader *r = &m->reader;
+	const struct json *wide = setting_place(m, pair->wide, "x-apim-backends").at;
+
+	if (!wide || setting_place(m, pair->narrow, "x-apim-backends").at ||
+		json_equal(wide, setting_place(m, NULL, "x-apim-backends").at))
+		return;
+	const char *text = json_text(r->a, wide);
+
+	reader_warn(r, "InvalidRoute", place_get(r, pair->narrow->place, "backends"),
+		"is missing, so this route sends calls of %s to the API's backend; add backends: %s, or repeat the API's backends here",
+		operation_describe(r->a, pair->wide), strlen(text) <= 200 ? text : "[…]");
+}
+
+static void backend_path_check(struct model *m, const struct wider_pair *pair)
+{
+	struct reader *r = &m->reader;
+	const char *own = pair->narrow->template;
+	const char *moved = backend_template_below(r->a, pair->wide, own);
+
+	if (!pair->narrow->contract.backend_path && !str_eq(moved, own))
+		reader_warn(r, "InvalidRoute", place_get(r, pair->narrow->place, "backendPath"),
+			"is missing, so the backend gets another path than from %s; add backendPath: \"%.200s\", or backendPath: \"%.200s\" to send the path unchanged",
+			operation_describe(r->a, pair->wide), moved, own);
+}
+
+/* Warns if the narrower route sends its calls elsewhere only because it inherits nothing. */
+static void target_check(struct model *m, const struct wider_pair *pair)
+{
+	const struct model_operation *wide = pair->wide;
+
+	if (!wide->route || !template_covers(wide->template, pair->narrow->template))
+		return;
+	/* That is a site beside the API's own backend, to which the other routes belong. */
+	if (str_eq(wide->template, "/*") && setting_place(m, wide, "x-apim-backends").at)
+		return;
+	backends_check(m, pair);
+	backend_path_check(m, pair);
+}
+
+void wider_pairs_warn(struct model *m)
+{
+	const struct vec pairs = wider_pairs(m);
+
+	vec_foreach (const struct wider_pair *, pair, &pairs) {
+		if (operation_is_closed(pair->narrow))
+			continue;
+		if (!operations_share_backend(m, pair->narrow, pair->wide))
+			loss_warn_access(
+				&(struct guard_pair){ m, m, pair->wide, pair->narrow, NULL },
+				"whose calls it takes to another backend");
+		target_check(m, pair);
+	}
+}
