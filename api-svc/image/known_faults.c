@@ -199,6 +199,21 @@ static bool override_can_turn_cache_on(const struct served_operation *s)
 	return false;
 }
 
+static bool prefix_replaces_guard(const struct served_operation *s)
+{
+	return s->op->had_replaced_guard;
+}
+
+static bool closed_route_can_be_bypassed(const struct served_operation *s)
+{
+	return s->op->had_unknown_rival;
+}
+
+static bool claim_header_can_be_forged(const struct served_operation *s)
+{
+	return s->op->had_forgeable_header;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -245,6 +260,12 @@ static const struct known_fault faults[] = {
 		"an APIPolicy can turn on a cache that the API has turned off" },
 	{ STAGE_VERSION_FAILED_CALLS, calls_are_weighted,
 		"one timeout sends all calls to the other backends for five seconds" },
+	{ STAGE_VERSION_ROUTE_GUARDS, prefix_replaces_guard,
+		"a rule for a prefix replaces the scopes or claims of a route" },
+	{ STAGE_VERSION_ROUTE_GUARDS, closed_route_can_be_bypassed,
+		"calls can reach the backend path of a route that is hidden or has respond" },
+	{ STAGE_VERSION_ROUTE_GUARDS, claim_header_can_be_forged,
+		"a caller can forge the claim headers of a rule that matches nothing" },
 };
 
 static bool contract_is_affected(

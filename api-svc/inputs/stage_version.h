@@ -33,6 +33,7 @@ enum {
 	STAGE_VERSION_REDIRECTS = 9,	  /* fills parameters into the Location of `respond` */
 	STAGE_VERSION_PRIVATE_PAGES = 10, /* the cache knows sessions and response rules */
 	STAGE_VERSION_FAILED_CALLS = 10,  /* one timeout takes no backend down */
+	STAGE_VERSION_ROUTE_GUARDS = 10,  /* keeps them beside closed routes and wider rules */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

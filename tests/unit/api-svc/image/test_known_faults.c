@@ -255,6 +255,36 @@ static void an_old_image_reports_that_retry_on_can_flood_a_canary(void **state U
 	served_says(s, "ImageOutdated", NO_FAULT);
 }
 
+static void an_old_image_reports_the_guards_of_routes_that_it_loses(void **state UNUSED)
+{
+#define WIDE "{'path':'/a/*','open':true,'backendPath':'/v1/*'},{'path':'/v1/*','open':true}"
+#define FROM_CLAIM "'optional':true,'headers':{'request':{'fromClaims':{'X-User':'sub'}}}"
+	static const char *const cases[][2] = {
+		{ "'routes':[" WIDE "]", NO_FAULT },
+		{ "'routes':[" WIDE ",{'path':'/a/b/*','hidden':true}]", "route that is hidden" },
+		{ "'operations':[{'match':'gone'," FROM_CLAIM "}]", "forge the claim headers" },
+		{ "'operations':[{'match':'GET /x'," FROM_CLAIM "}]", NO_FAULT },
+		{ "'routes':[{'path':'/a/b/*','scopes':['b']}],'operations':[{'match':'/a/*','scopes':['a']}]",
+			"replaces the scopes or claims of a route" },
+		{ "'routes':[{'path':'/a/b/*'}],'operations':[{'match':'/a/*','scopes':['a']}]",
+			NO_FAULT },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_pinned(a, "", "{'imageStageVersion':9}");
+
+		securities_put(s);
+		served_spec(s, arena_printf(a, "{'security':['jwt'],%s}", cases[i][0]));
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_says(s, "ImageOutdated", cases[i][1]);
+		served_spec(s, "{'imageStageVersion':10}");
+		served_settle(s);
+		served_says(s, "ImageOutdated", NO_FAULT);
+	}
+}
+
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 {
 	const struct condition_rule *rule =
@@ -275,6 +305,7 @@ int main(void)
 		cmocka_unit_test(
 			an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses),
 		cmocka_unit_test(an_old_image_reports_that_retry_on_can_flood_a_canary),
+		cmocka_unit_test(an_old_image_reports_the_guards_of_routes_that_it_loses),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 
