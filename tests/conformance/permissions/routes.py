@@ -48,7 +48,7 @@ def target(gateway, path):
 
 @pytest.mark.story
 def generated_routes_agree_with_the_model(world, _):
-    route_lists_run(world, 16)
+    route_lists_run(world, 32)
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
