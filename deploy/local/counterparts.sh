@@ -29,7 +29,8 @@
 #   argocd    Argo CD with kustomize and Redis, from conda-forge, and its CRDs, from its Go module
 #   keda      KEDA's three programs, and their manifests: from its Go module
 #   envoy-gateway  a controller of the Gateway API, and its chart: from its Go module
-#   cert-manager  its controllers for certificates and CA issuers, and its CRDs: from its Go module
+#   cert-manager  its controllers for certificates and issuers, its solver for HTTP-01, and its CRDs: from its Go module
+#   pebble    an ACME server, and a DNS server for its challenges: from Debian
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 #   unpatched-kaniko  Kaniko's executor without our patch, which a test compares with ours: from its Go module
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
@@ -110,7 +111,7 @@ ENVOY_GATEWAY=github.com/envoyproxy/gateway@v1.8.3
 ENVOY_GATEWAY_SUM=h1:RY8DKli7Z1w3WuMwbA8J5j2sriIxXTWjVv1Bk77nbHo=
 CERT_MANAGER=github.com/cert-manager/cert-manager@v1.21.3
 CERT_MANAGER_SUM=h1:s5xNJPfWSiBWLAxMmXw8runfcXMVVWM4kcMpZ1OODbY=
-CERT_MANAGER_MAIN=$REPO/tests/e2e/cert-manager.go
+CERT_MANAGER_MAINS=("$REPO"/tests/e2e/{cert-manager,acmesolver}.go)
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
 TRAEFIK=traefik-3.7.1-h1266ff2_0
@@ -322,8 +323,16 @@ install_envoy-gateway() { # FOLDER
 }
 install_cert-manager() { # FOLDER
 	module_copy "$1" "$CERT_MANAGER" "$CERT_MANAGER_SUM"
-	install -D "$CERT_MANAGER_MAIN" "$1/source/controllers/main.go"
-	module_build "$1" deploy/crds ./controllers
+	install -D "${CERT_MANAGER_MAINS[0]}" "$1/source/controllers/main.go"
+	install -D "${CERT_MANAGER_MAINS[1]}" "$1/source/acmesolver/main.go"
+	module_build "$1" deploy/crds ./controllers ./acmesolver
+}
+install_pebble() { # FOLDER
+	mkdir -p "$1"
+	cd "$1"
+	apt-get download pebble
+	dpkg-deb --fsys-tarfile pebble_*.deb | tar -x --strip-components=2 ./usr/bin
+	rm pebble_*.deb
 }
 
 mkdir -p "$TOOLS_BIN" "$CACHE"
@@ -357,7 +366,7 @@ for name in "${names[@]}"; do
 	socket-io) key=$(key_of "$MCP_NODEJS" "${SOCKET_IO[@]}") ;;
 	web-app) key=$(key_of "${WEB_APP[@]}") ;;
 	prometheus) key=$(key_of "$PROMETHEUS_SHA256") ;;
-	promtool) key=$(key_of "$(cat /etc/debian_version)") ;;
+	promtool | pebble) key=$(key_of "$(cat /etc/debian_version)") ;;
 	cosign) key=$(key_of "$COSIGN_SHA256") ;;
 	syft) key=$(key_of "$SYFT_SHA256") ;;
 	actionlint) key=$(key_of "$ACTIONLINT_SHA256") ;;
@@ -371,7 +380,7 @@ for name in "${names[@]}"; do
 	argocd) key=$(key_of "$ARGOCD_SHA256" "$ARGOCD_MODULE_SUM" "$KUSTOMIZE_SHA256" "$REDIS") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;
 	envoy-gateway) key=$(key_of "$ENVOY_GATEWAY_SUM" optimised) ;;
-	cert-manager) key=$(key_of "$CERT_MANAGER_SUM" "$(cat "$CERT_MANAGER_MAIN")") ;;
+	cert-manager) key=$(key_of "$CERT_MANAGER_SUM" "$(cat "${CERT_MANAGER_MAINS[@]}")") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
