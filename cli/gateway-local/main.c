@@ -98,6 +98,7 @@ static bool listeners_share(struct arena *a, struct local *l, const struct contr
 		port_or(s->https_port, c->https_port),
 		port_or(s->metrics_port, c->metrics_port),
 		c->token_port ? port_or(s->token_port, c->token_port) : 0,
+		s->redirect_to || json_get(env, "GATEWAY_REDIRECT_TO") ? s->redirect_port : 0,
 	};
 
 	if (!listeners_set(&l->listeners, s->bind, ports, ARRAY_LEN(ports), err))

@@ -6,7 +6,7 @@
 bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v)
 {
 	const bool needs_result = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION ||
-				  w->kind == WAIT_AUTHORIZATION;
+				  w->kind == WAIT_AUTHORIZATION || w->kind == WAIT_CHALLENGE;
 
 	if (r->poll ? r->poll(r->arg, w) : !needs_result)
 		return true;

@@ -14,6 +14,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/base/span.h"
 
+struct answer;
 struct body_check;
 struct body_result;
 struct authorization;
@@ -41,6 +42,7 @@ enum wait_kind {
 	/* A part of a rate limit from another replica; after a timeout, the gateway decides
 	 * alone. */
 	WAIT_QUOTA,
+	WAIT_CHALLENGE, /* the response of an ACME solver; see port80.h */
 	WAIT_KINDS,
 };
 
@@ -75,6 +77,13 @@ struct wait {
 			struct span body; /* unless it is streamed */
 			struct body_result *result;
 		} validation;
+		struct {
+			const struct contract_target *solver;
+			const char *host;
+			const char *path;
+			const struct answer *response; /* the result; NULL if the call failed */
+			const char *failure;
+		} challenge;
 	};
 };
 

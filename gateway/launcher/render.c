@@ -34,6 +34,12 @@ enum {
 	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n\t\t\tapim_tokens on;\n"    \
 	"\t\t\tproxy_pass https://backend;\n\t\t}\n\t}"
 
+/* This server has no proxy_pass, so it cannot reach a backend. The directive is outside the
+ * location, so that it also applies to the requests that nginx itself refuses. */
+#define REDIRECT_SERVER                                                                            \
+	"server {\n\t\t%s\n\t\tapim_redirect %u;\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n"    \
+	"\t\t}\n\t}"
+
 /* Only what says itself how long it is good is kept: there is no proxy_cache_valid. */
 static const char cached_location[] = "location @cached {\n"
 				      "\t\t\tapim_gateway on;\n"
@@ -77,6 +83,15 @@ static const char *tls_listen_text(struct arena *a, const struct settings *s,
 		listen_text(a, s, around->ipv6, port, otherwise,
 			has_http2 && !is_directive ? " ssl http2" : " ssl"),
 		is_directive ? "\n\t\thttp2 on;" : "");
+}
+
+static const char *redirect_server_text(struct arena *a, const struct settings *s, bool ipv6)
+{
+	if (s->redirect_to == 0)
+		return "";
+	return arena_printf(a, REDIRECT_SERVER,
+		listen_text(a, s, ipv6, s->redirect_port, SETTING_REDIRECT_PORT, ""),
+		s->redirect_to);
 }
 
 static const char *number_text(struct arena *a, int64_t n)
@@ -181,6 +196,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "MEMORY_STAT_FILE", path_text(a, around->memory_stat_file) },
 		{ "MODULE", s->module },
 		{ "MOUNTED", around->mounted ? around->mounted : "" },
+		{ "REDIRECT_SERVER", redirect_server_text(a, s, ipv6) },
 		{ "REPLICAS", !s->replicas ? ""
 					   : arena_printf(a, "apim_replicas %s %s %u %s;",
 						     s->replicas, s->replicas_address,

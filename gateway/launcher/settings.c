@@ -65,6 +65,8 @@ static const struct {
 	{ "GATEWAY_HTTPS_PORT", offsetof(struct settings, https_port) },
 	{ "GATEWAY_METRICS_PORT", offsetof(struct settings, metrics_port) },
 	{ "GATEWAY_TOKEN_PORT", offsetof(struct settings, token_port) },
+	{ "GATEWAY_REDIRECT_PORT", offsetof(struct settings, redirect_port) },
+	{ "GATEWAY_REDIRECT_TO", offsetof(struct settings, redirect_to) },
 };
 
 static bool text_ok(const char *text, const char *allowed)

@@ -48,6 +48,8 @@
  * - GATEWAY_BIND: an address to listen at; default all
  * - GATEWAY_HTTP_PORT, GATEWAY_HTTPS_PORT, GATEWAY_METRICS_PORT, GATEWAY_TOKEN_PORT: instead of the
  *   contract's; the last has no effect where the contract has none
+ * - GATEWAY_REDIRECT_TO (0): the HTTPS port to which GATEWAY_REDIRECT_PORT (9097) redirects; with
+ * 0, that listener is left out. The module reads its GATEWAY_ACME_SOLVERS
  * - GATEWAY_USAGE_URL: the bus that usage is published on, nats://host:port; default: it is not.
  *   gateway-usage then wants GATEWAY_USAGE_API (namespace/name), and has GATEWAY_USAGE_DIR
  *   (/etc/gateway/usage: username, password, ca.crt) and GATEWAY_USAGE_SECONDS (5)
@@ -108,6 +110,8 @@ struct settings {
 	unsigned int https_port;
 	unsigned int metrics_port;
 	unsigned int token_port;
+	unsigned int redirect_port;
+	unsigned int redirect_to; /* 0: redirect_port is closed */
 };
 
 /* Keeps pointers into the environment. ERR_INVALID names a variable that holds something else than

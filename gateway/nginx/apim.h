@@ -73,6 +73,7 @@ enum feature {
 	FEATURE_INTROSPECTION,
 	FEATURE_JWKS,
 	FEATURE_AUTHORIZATION,
+	FEATURE_CHALLENGE,
 	FEATURE_REVOCATION_POLL,
 	FEATURE_REVOCATION_FILES,
 	FEATURE_BODY,
@@ -210,7 +211,13 @@ static inline const char *apim_text(const struct apim *m, const ngx_str_t *s, co
 /* location {} */
 struct apim_location {
 	ngx_flag_t gateway;
-	ngx_flag_t tokens; /* the key manager's endpoints only */
+	ngx_flag_t tokens;	     /* the key manager's endpoints only */
+	const struct port80 *port80; /* NULL for all other listeners */
 };
+
+static inline const struct apim_location *apim_location_of(const ngx_http_request_t *r)
+{
+	return ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
+}
 
 #endif

@@ -89,15 +89,16 @@ static inline void *ctx_state(
 }
 
 /* Returns the API whose error format and headers apply to the response, or NULL. A request that
- * matches no API gets those that all APIs have in common. The key manager's endpoints and /health
- * get none. */
+ * matches no API gets those that all APIs have in common. The key manager's endpoints, /health
+ * and port 80 get none. */
 static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 {
 	if (ctx->verdict.api)
 		return ctx->verdict.api;
-	return ctx->is_quiet || ctx->verdict.kind == VERDICT_RELAY
-		       ? NULL
-		       : ctx->apim->contract->common_api;
+	if (ctx->is_quiet || ctx->verdict.kind == VERDICT_RELAY ||
+		apim_location_of(ctx->request)->port80)
+		return NULL;
+	return ctx->apim->contract->common_api;
 }
 
 struct span request_target(const ngx_http_request_t *r);   /* as the client sent it */

@@ -9,6 +9,7 @@
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/log.h"
+#include "gateway/nginx/port80.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response.h"
@@ -50,6 +51,7 @@ static char *merge_location(ngx_conf_t *cf, void *parent, void *child)
 	(void)cf;
 	ngx_conf_merge_value(l->gateway, outer->gateway, 0);
 	ngx_conf_merge_value(l->tokens, outer->tokens, 0);
+	l->port80 = l->port80 ? l->port80 : outer->port80;
 	return NGX_CONF_OK;
 }
 
@@ -155,6 +157,9 @@ static ngx_command_t commands[] = {
 	/* location: of the contract, only the key manager's endpoints are there */
 	{ ngx_string("apim_tokens"), NGX_HTTP_LOC_CONF | NGX_CONF_FLAG, ngx_conf_set_flag_slot,
 		NGX_HTTP_LOC_CONF_OFFSET, offsetof(struct apim_location, tokens), NULL },
+	/* server: redirects to this HTTPS port, and serves no API */
+	{ ngx_string("apim_redirect"), NGX_HTTP_SRV_CONF | NGX_CONF_TAKE1, port80_directive,
+		NGX_HTTP_LOC_CONF_OFFSET, 0, NULL },
 	{ ngx_string("apim_metrics"), NGX_HTTP_LOC_CONF | NGX_CONF_NOARGS, metrics_directive, 0, 0,
 		NULL },
 	{ ngx_string("apim_health"), NGX_HTTP_LOC_CONF | NGX_CONF_NOARGS, health_directive, 0, 0,

@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/port80.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/revocation_files.h"
@@ -81,11 +82,6 @@ struct span request_id(ngx_http_request_t *r, struct arena *a)
 }
 
 /* ---- steps ---- */
-
-static const struct apim_location *location_of(ngx_http_request_t *r)
-{
-	return ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
-}
 
 /* Returns whether the request has to wait before its caller is authenticated and authorized. That
  * includes logins at the key manager, and MCP messages, which have no operation yet. */
@@ -178,7 +174,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.arg = r,
 		.is_tls = client_is_tls(r),
 		.is_https = ctx->is_https,
-		.is_for_key_manager = location_of(r)->tokens,
+		.is_for_key_manager = apim_location_of(r)->tokens,
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,
 		.id = ctx->id,
@@ -210,8 +206,12 @@ static bool login_is_refunded(const struct verdict *v)
 static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct core_request request = request_describe(r, ctx);
+	const struct port80 *port80 = apim_location_of(r)->port80;
 
-	core_decide(m->core, ctx->arena, &request, &ctx->verdict);
+	if (port80)
+		port80_decide(port80, ctx->arena, &request, &ctx->verdict);
+	else
+		core_decide(m->core, ctx->arena, &request, &ctx->verdict);
 	ctx->mcp = ctx->verdict.mcp;
 	if (ctx->mcp && !mcp_verdict_apply(r, ctx))
 		return request_fail(ctx, REFUSAL_UNAVAILABLE);
@@ -311,7 +311,7 @@ ngx_int_t request_access(ngx_http_request_t *r)
 
 	if (!ctx)
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
-	if (!location_of(r)->gateway)
+	if (!apim_location_of(r)->gateway)
 		return call_answer(ctx) ? NGX_DECLINED : NGX_HTTP_CLOSE;
 	if (ctx->is_waiting)
 		return NGX_AGAIN;

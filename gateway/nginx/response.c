@@ -247,7 +247,7 @@ static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 	struct cors *c = &ctx->verdict.cors;
 	bool ok;
 
-	if (refusal_precedes_routing(ctx)) {
+	if (refusal_precedes_routing(ctx) && !apim_location_of(r)->port80) {
 		const struct core_request request = {
 			.target = request_target(r), .header = header_find, .arg = r
 		};

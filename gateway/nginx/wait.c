@@ -7,6 +7,7 @@
 #include "gateway/nginx/body/request_validation.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/port80.h"
 
 static bool login_poll(struct ctx *ctx, struct wait *w UNUSED)
 {
@@ -32,6 +33,7 @@ static const struct {
 	[WAIT_BODY] = { body_poll, body_wait },
 	[WAIT_VALIDATION] = { request_validation_poll, budget_wait },
 	[WAIT_QUOTA] = { replicas_poll, replicas_wait },
+	[WAIT_CHALLENGE] = { challenge_poll, challenge_wait },
 };
 
 bool wait_poll(void *request, struct wait *w)

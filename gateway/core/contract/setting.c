@@ -6,6 +6,7 @@
 
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -72,6 +73,31 @@ static bool url_is_valid(const struct setting_variable *s UNUSED, const char *te
 	return !*text || jwks_url_parse(a, text, &target, &path, &ignored);
 }
 
+bool setting_solver_next(struct span *list, struct span *ret_host, struct origin *ret_solver)
+{
+	const struct span entry = span_before(*list, ',');
+
+	*ret_host = span_before(entry, '=');
+	if (ret_host->n == 0 ||
+		!origin_parse_authority(span_from(entry, ret_host->n + 1), ret_solver) ||
+		ret_solver->port == 0)
+		return false;
+	*list = span_from(*list, entry.n + 1);
+	return true;
+}
+
+static bool solvers_are_valid(const struct setting_variable *s UNUSED, const char *text)
+{
+	struct span rest = span_of(text);
+	struct origin solver;
+	struct span host;
+
+	while (rest.n > 0)
+		if (!setting_solver_next(&rest, &host, &solver))
+			return false;
+	return true;
+}
+
 /* clang-format off */
 #define NUMBER(name, default_, min_, max_, meaning_) \
 	{ (name), number_is_valid, "a number from " #min_ " to " #max_, (meaning_), \
@@ -112,6 +138,14 @@ const struct setting_variable setting_variables[] = {
 	NUMBER("GATEWAY_TOKEN_PORT", 0, 0, 65535,
 		"The port for the key manager's endpoints. 0 uses the configured port, which "
 		"defaults to 9096."),
+	NUMBER("GATEWAY_REDIRECT_TO", 0, 0, 65535,
+		"The HTTPS port to which GATEWAY_REDIRECT_PORT redirects. 0 closes that listener."),
+	NUMBER("GATEWAY_REDIRECT_PORT", 9097, 1, 65535,
+		"The port behind the Service's port 80, which only redirects and serves ACME "
+		"challenges."),
+	OTHER("GATEWAY_ACME_SOLVERS", NULL, solvers_are_valid,
+		"a list such as shop.example=solver:8089,www.shop.example=solver:8089",
+		"The server that gets each host's HTTP-01 challenges."),
 	FLAG("GATEWAY_REVISION_HEADER", "Set it to 1 to add X-Apim-Revision to every response."),
 	FLAG("GATEWAY_HTTPS_ONLY", "Set it to 1 to close the plain HTTP port."),
 	PATH("GATEWAY_CONTRACT", "/etc/gateway/contract.json", "A compiled contract to serve."),

@@ -7,11 +7,17 @@
 #include <stddef.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/span.h"
 
 struct err;
+struct origin;
 
 /* The launcher passes its process id to nginx in this variable. It is not a setting for users. */
 #define SETTING_LAUNCHER_PID "GATEWAY_LAUNCHER_PID"
+
+enum {
+	SETTING_REDIRECT_PORT = 9097, /* the default of GATEWAY_REDIRECT_PORT */
+};
 
 struct setting_variable {
 	const char *variable;
@@ -45,6 +51,10 @@ bool setting_read_text(
 	const char *variable, const char *text, const char **ret, struct err *err) MUST_CHECK;
 bool setting_read_number(
 	const char *variable, const char *text, unsigned int *ret, struct err *err) MUST_CHECK;
+
+/* Removes the first entry "host=name:port" from a value of GATEWAY_ACME_SOLVERS, and parses it.
+ * Returns false, and changes nothing, if the list is empty or the entry is malformed. */
+bool setting_solver_next(struct span *list, struct span *ret_host, struct origin *ret_solver);
 
 /* Returns how long a gateway keeps a client's idle connection. Google's load balancer, which counts
  * as two proxies, reuses one for 600 seconds, and fails the call if the gateway has just closed it.

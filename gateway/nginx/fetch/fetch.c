@@ -297,7 +297,12 @@ static void request_format(struct fetch *f, const struct fetch_request *r)
 	const struct contract_target *to = r->to.target;
 
 	str_init(&f->request, f->arena, r->body.n + strlen(r->headers) + MAX_HEAD_BYTES);
-	str_addf(&f->request, "%s %s HTTP/1.1\r\nHost: %s", r->method, r->target, to->host);
+	str_addf(&f->request, "%s %s HTTP/1.1\r\nHost: ", r->method, r->target);
+	if (r->only_host) {
+		str_addf(&f->request, "%s\r\n\r\n", r->only_host);
+		return;
+	}
+	str_add(&f->request, to->host);
 	if (to->port != (to->tls ? 443 : 80))
 		str_addf(&f->request, ":%u", to->port);
 	if (!str_eq(r->method, "GET"))

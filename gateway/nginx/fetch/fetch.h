@@ -17,6 +17,9 @@ struct fetch_request {
 	const char *method;
 	const char *target;  /* path and query */
 	const char *headers; /* "Name: value\r\n…" without Host and Content-Length, or "" */
+	/* If set, the request has this Host instead of the server's, and no other header or body.
+	 */
+	const char *only_host;
 	struct span body;
 
 	bool is_optional;      /* an exiting worker does not wait for it: the caller cancels it */

@@ -58,10 +58,9 @@ void member_routes_add(struct apim_member *member, const char *base_paths)
 /* A request that nginx refuses before its phases has no location yet, and counts as an API's. */
 static bool request_is_for_api(const ngx_http_request_t *r)
 {
-	const struct apim_location *location =
-		ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
+	const struct apim_location *location = apim_location_of(r);
 
-	return location->gateway || r->phase_handler == 0;
+	return !location->port80 && (location->gateway || r->phase_handler == 0);
 }
 
 struct apim *member_routes_select(
