@@ -32,6 +32,7 @@ static const struct field settings_fields[] = {
 	{ "tokenPort", FIELD_U32, offsetof(struct toolkit_settings, token_port) },
 	{ "http2", FIELD_BOOL, offsetof(struct toolkit_settings, http2) },
 	{ "limitHeaders", FIELD_BOOL, offsetof(struct toolkit_settings, limit_headers) },
+	{ "forwardHealth", FIELD_FLAG, offsetof(struct toolkit_settings, forwards_health) },
 };
 
 /* ---- reading lists ---- */

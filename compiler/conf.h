@@ -27,6 +27,7 @@
  *     tokenPort: 9096                                        # 0: none
  *     http2: true
  *     limitHeaders: false
+ *     forwardHealth: false                                   # an open route may take /health
  *   securities:
  *     - name: default-security-jwt
  *       type: jwt

@@ -1,5 +1,6 @@
 #include "api-svc/expose/health_check.h"
 
+#include "api-svc/expose/health_path.h"
 #include "api-svc/expose/httproute.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
@@ -36,8 +37,8 @@ static struct json *policy_manifest(const struct inputs *in)
 		"{'apiVersion':'networking.gke.io/v1','kind':'HealthCheckPolicy','metadata':{'name':%s},"
 		"'spec':{'targetRef':{'group':'','kind':'Service','name':%s},"
 		"'default':{'config':{'type':'HTTPS','httpsHealthCheck':"
-		"{'portSpecification':'USE_FIXED_PORT','port':%l,'requestPath':'/health'}}}}}",
-		policy_ref(in).name, in->name, in->conf.https_port);
+		"{'portSpecification':'USE_FIXED_PORT','port':%l,'requestPath':%s}}}}}",
+		policy_ref(in).name, in->name, in->conf.https_port, health_probe_path(in));
 }
 
 /* Writes or deletes the policy. It is deleted only after the HTTPRoute, because an obsolete route

@@ -1,5 +1,6 @@
 #include "api-svc/image/build.h"
 
+#include "api-svc/expose/health_path.h"
 #include "api-svc/expose/reach.h"
 #include "api-svc/image/known_faults.h"
 #include "api-svc/image/recipe.h"
@@ -127,6 +128,7 @@ struct toolkit_inputs build_inputs(const struct inputs *in)
 	s.token_cache_s = (in->conf.token_cache_ms + 999) / 1000;
 	s.http_port = (uint16_t)in->conf.http_port;
 	s.https_port = (uint16_t)in->conf.https_port;
+	s.forwards_health = health_is_left_to_route(in);
 	if (targets_have_port(in, s.token_port))
 		s.token_port = 0; /* backends in the pod were there first */
 	ret = (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
@@ -150,8 +152,7 @@ static char *input_hash(struct arena *a, const struct build *b)
 	return sha256_hex(a, text, strlen(text));
 }
 
-static bool bundle_and_stage_make(
-	struct inputs *in, const struct toolkit_inputs *inputs, struct build *ret)
+static bool bundle_make(struct inputs *in, const struct toolkit_inputs *inputs, struct build *ret)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct err err;
@@ -169,6 +170,14 @@ static bool bundle_and_stage_make(
 
 		ret->bundle = base64_encode(in->arena, packed, n);
 	}
+	return true;
+}
+
+static bool stage_text_make(
+	struct inputs *in, const struct toolkit_inputs *inputs, struct build *ret)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+
 	ret->stage = arena_dup(in->arena, stage_text(scratch, inputs));
 	if (strlen(ret->stage) <= STAGE_MAX_PACKED)
 		return true;
@@ -231,18 +240,22 @@ static struct toolkit_inputs inputs_fit_stage(struct inputs *in)
 
 void build_compile(struct inputs *in, struct build *ret)
 {
-	const struct toolkit_inputs inputs = inputs_fit_stage(in);
+	struct toolkit_inputs inputs = inputs_fit_stage(in);
 	const struct conf_registry *r = &in->conf.registry;
 	const bool runs_image = !in->api.shared_gateway;
 	const struct contract *c;
 	bool is_own_build;
 
-	if (!bundle_and_stage_make(in, &inputs, ret))
+	if (!bundle_make(in, &inputs, ret))
 		return;
 	ret->recipe = recipe_make(in, ret->documents_sha256);
 	ret->input_hash = input_hash(in->arena, ret);
 	is_own_build = in->api.image && image_has_these_documents(in, ret);
 	in->image_stage_version = stage_version_of_image(in, is_own_build);
+	if (is_own_build) /* the settings depend on the version, which only the tag has revealed */
+		inputs = build_inputs(in);
+	if (!stage_text_make(in, &inputs, ret))
+		return;
 	if (runs_image && in->image_stage_version < inputs.stage_version) {
 		stage_version_refuse(in, stage_need_of(in->arena, &inputs, &in->scan));
 		return;

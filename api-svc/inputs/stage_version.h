@@ -34,6 +34,7 @@ enum {
 	STAGE_VERSION_PRIVATE_PAGES = 10, /* the cache knows sessions and response rules */
 	STAGE_VERSION_FAILED_CALLS = 10,  /* one timeout takes no backend down */
 	STAGE_VERSION_ROUTE_GUARDS = 10,  /* keeps them beside closed routes and wider rules */
+	STAGE_VERSION_ONLY_PROXY = 10,	  /* serves port 80, and can leave /health to a route */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

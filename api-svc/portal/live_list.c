@@ -1,11 +1,13 @@
 #include "api-svc/portal/live_list.h"
 
+#include "api-svc/expose/health_path.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_status.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/status.h"
 #include "api-svc/stage/reports.h"
 #include "lib/api/portal.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
@@ -28,7 +30,7 @@ void live_list_fill(const struct inputs *in, struct pod *pod)
 	json_set_str(a, pod->annotations, ANNOTATION_LIVE_LIST, "2");
 	for (size_t i = 0; i < ARRAY_LEN(probes); i++)
 		json_set_str(a, json_sub(a, json_sub(a, pod->gateway, probes[i]), "httpGet"),
-			"path", "/health?live");
+			"path", arena_printf(a, "%s?live", health_probe_path(in)));
 }
 
 static bool old_list_is_full(const struct inputs *in)

@@ -1,5 +1,6 @@
 #include "api-svc/workload/workload.h"
 
+#include "api-svc/expose/health_path.h"
 #include "api-svc/expose/ingress.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/expose/service_port.h"
@@ -34,8 +35,8 @@ static struct json *gateway_labels(const struct inputs *in)
 static struct json *gateway_probe(const struct inputs *in, struct conf_probe times, int tries)
 {
 	struct json *p = json_format(in->arena,
-		"{'httpGet':{'path':'/health','port':%l,'scheme':'HTTPS'},'periodSeconds':%l,'timeoutSeconds':%d}",
-		in->conf.https_port, times.period_s, PROBE_TIMEOUT_S);
+		"{'httpGet':{'path':%s,'port':%l,'scheme':'HTTPS'},'periodSeconds':%l,'timeoutSeconds':%d}",
+		health_probe_path(in), in->conf.https_port, times.period_s, PROBE_TIMEOUT_S);
 
 	if (times.delay_s > 0)
 		json_set_int(in->arena, p, "initialDelaySeconds", times.delay_s);

@@ -141,12 +141,12 @@ static bool is_healthy(const struct gateway *g, int wait_ms, struct err *err)
 
 	for (;;) {
 		struct answer answer = { .text = "" };
-		bool answered = ask(g, "GET", "/health", &answer, err);
+		bool answered = ask(g, "GET", "/health/", &answer, err);
 
 		if (answered && answer.status == 200)
 			return true;
 		if (answered)
-			err_set(err, ERR_INVALID, "/health: status %d, expected 200",
+			err_set(err, ERR_INVALID, "/health/: status %d, expected 200",
 				answer.status);
 		if (clock.monotonic_us(clock.self) >= deadline)
 			return false;

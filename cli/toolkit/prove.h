@@ -17,8 +17,8 @@ struct proof {
 	size_t open;	/* operations without security: not called, they would reach a backend */
 };
 
-/* Waits up to wait_ms for /health to answer 200, then checks that every secured operation refuses a
- * request without credentials with 401/900902 and that an unknown path is 404. url is
+/* Waits up to wait_ms for /health/ to answer 200, then checks that every secured operation refuses
+ * a request without credentials with 401/900902 and that an unknown path is 404. url is
  * http://host[:port]. err says what answered otherwise. */
 bool toolkit_prove(struct arena *a, const struct contract *c, const char *url, int wait_ms,
 	struct proof *ret, struct err *err) MUST_CHECK;

@@ -19,6 +19,7 @@
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
 #include "compiler/route/check.h"
+#include "compiler/route/health.h"
 #include "compiler/route/prefix.h"
 #include "compiler/route/put.h"
 #include "compiler/setting/headers.h"
@@ -427,6 +428,7 @@ static struct contract *emit(struct compiler *k)
 		widened_access_warn(k->in, m);
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
+		c->apis[c->n_apis].forwards_health = health_is_forwarded(&k->in->settings, m);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		declared_keys_put(m, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
@@ -482,6 +484,7 @@ struct contract *toolkit_compile(
 	compile_check_fields(&k.whole, &k.models);
 	compile_check_models(&k.whole, &k.models);
 	vec_foreach (struct model *, m, &k.models) {
+		health_routes_check(&in->settings, m);
 		headers_check_jwt(m, in->settings.jwt_header);
 		traffic_check_body_sizes(m, in->settings.max_body_bytes);
 	}

@@ -66,11 +66,6 @@ static void check_health(struct model *m)
 		if (p->operations.n > 0 && !p->is_route && str_eq(p->template, health))
 			reader_warn(&m->reader, "Unreachable", p->place,
 				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
-	vec_foreach (const struct model_route *, route, &m->routes)
-		if (str_eq(route->template, health) || str_eq(route->template, "/health/*"))
-			reader_warn(&m->reader, "Unreachable", route->rule.place,
-				"the gateway answers /health itself, because probes call it; name a path below it, such as /health/db, "
-				"or publish the backend's check as {path: /status, methods: [GET], backendPath: /health}");
 }
 
 static bool has_endpoint_errors(const struct model *m)

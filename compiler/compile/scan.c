@@ -13,6 +13,7 @@
 #include "compiler/openapi/model.h"
 #include "compiler/policy/apply.h"
 #include "compiler/route/check.h"
+#include "compiler/route/health.h"
 #include "compiler/route/prefix.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rule.h"
@@ -228,6 +229,7 @@ void toolkit_check_inputs(
 			requirements_check(&m->reader, in, s);
 		widened_access_warn(in, m);
 		key_notes_add(in, m);
+		health_routes_check(&in->settings, m);
 		forward_token_check(in, m);
 	}
 	if (ret->diagnostics.errors > 0)

@@ -543,6 +543,7 @@ struct contract_api {
 	bool skips_caller_limit;      /* only Default does not */
 	bool skips_address_limit;     /* only Unauthenticated does not */
 	bool has_only_routes;	      /* the API has no document */
+	bool forwards_health;	      /* its route gets /health, because no probe calls that path */
 	struct contract_hooks hooks;  /* of all operations */
 	struct source_ranges *source_ranges; /* NULL: every address may call */
 	struct contract_traffic traffic;     /* also for the calls that match no operation */

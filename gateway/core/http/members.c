@@ -89,7 +89,7 @@ void *member_table_find(struct arena *a, const struct member_table *t, struct sp
 	if (target.n == 0 || target.at[0] != '/')
 		return NULL;
 	path = span_before(target, '?');
-	if (span_is(path, "/health"))
+	if (span_is(path, "/health") || span_is(path, "/health/"))
 		return NULL;
 	while (t && !t->member && path.n > 0)
 		t = map_get(&t->children, segment_cut_decoded(a, &path));

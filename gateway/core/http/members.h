@@ -32,7 +32,7 @@ void member_table_add(
 	struct arena *a, struct member_table *t, const struct contract *c, void *member);
 
 /* Returns the member that claims a request target, which is given as it was sent. Returns NULL if
- * there is none, and for "/health", which belongs to the pod. */
+ * there is none, and for "/health" and "/health/", which belong to the pod. */
 void *member_table_find(struct arena *a, const struct member_table *t, struct span target);
 
 #endif

@@ -12,11 +12,14 @@ bool route_is_health(const struct route *route, const struct target *t)
 	if (t->path.n < n || memcmp(t->path.at, health, n) != 0 ||
 		(t->path.n > n && t->path.at[n] != '/'))
 		return false;
-	if (t->path.n <= n + 1)
+	if (t->path.n == n)
+		return !route->api || !route->api->forwards_health;
+	if (t->path.n == n + 1)
 		return true;
 	if (route->api && route->api->has_only_routes)
 		return false;
-	return !route->path || !str_starts(route->path->template, "/health/");
+	return !route->path ||
+	       (!route->path->is_route && !str_starts(route->path->template, "/health/"));
 }
 
 bool route_template_precedes(const char *x, const char *y)

@@ -49,7 +49,7 @@ def served(world, folder):
     with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
         gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
     try:
-        wait("the gateway's health", gateway.is_healthy)
+        wait("the gateway's health", lambda: gateway.is_healthy("/health/"))
         yield gateway
     finally:
         gateway.stop(signal.SIGQUIT)
@@ -87,6 +87,33 @@ def an_api_without_a_document_has_the_defaults_for_web_applications(world, _, pr
         # Twice the built-in limit, since a window may end between two calls.
         files = ["curl", "-sk", protocol, "-w", "%{stderr}%{http_code}\n", f"https://127.0.0.1:{gateway.https}/src/[1-1001].js"]
         assert subprocess.run(files, capture_output=True, check=True).stderr.split() == [b"200"] * 1001
+
+
+@pytest.mark.story(variants=[("{name}", {}), ("{name} beside a document", {"definition": {"configmapName": "shop-openapi"}, "basePath": "/"})])
+def only_its_own_open_route_gives_health_to_the_application(world, _, fields):
+    def targets(gateway):
+        return [json.loads(call(gateway, path).body).get("target") for path in ("/health", "/health?live", "/health/", "/health/?live", "/health/db")]
+
+    def folder(*more):
+        routes = [{"path": "/*", "backends": backends(world.backend.port)}] + [{"backends": backends(world.backend.port)} | route for route in more]
+        return folder_with(world, api(backends=backends(free_port()), routes=routes, operations=[{"match": "*", "open": True}], **fields))
+
+    def check(manifests):
+        return subprocess.run([world.build / "bin/toolkit", "check", manifests], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
+
+    with served(world, alone := folder()) as gateway:
+        assert targets(gateway) == [None, None, None, None, "/health/db"]
+    route = yaml.safe_load(re.search(r"the route (\{path: /health.*?\})", check(alone))[1])
+    with served(world, both := folder(route)) as gateway:
+        assert targets(gateway) == ["/health", "/health?live", None, None, "/health/db"]
+        assert gateway.logged("/health")[0]["operation"] == "GET /health"
+        with urllib.request.urlopen(f"http://127.0.0.1:{gateway.metrics}/health") as probe:
+            assert json.load(probe) == {"status": "healthy"}
+    assert "/health" not in check(both)
+    # The test of a build must not need the backend, and the route's guards apply.
+    with served(world, guarded := folder(route | {"sourceRanges": {"allow": ["192.0.2.0/24"]}, "backends": backends(free_port())})) as gateway:
+        assert [call(gateway, path).status for path in ("/health", "/health/")] == [403, 200]
+    subprocess.run([gateway.binary, "--prove", guarded], env=gateway.environment, check=True, stdout=subprocess.DEVNULL)
 
 
 @pytest.mark.story

@@ -112,6 +112,6 @@ def a_member_at_the_root_gets_neither_the_pods_paths_nor_apikey_and_token(world,
     assert not is_listening(gateway.tokens)
     pod.members.update({"a_conf": "{", "a_base-paths": "/"})
     gateway.stop()
-    assert statuses(gateway.start(), "/open", "/health") == [503, 200]
+    assert statuses(gateway.start(), "/open", "/health", "/health/", "/health/?live") == [503, 200, 200, 200]
     assert pod.report("a")["refused"]["reason"] == "StageInvalid"
     return gateway

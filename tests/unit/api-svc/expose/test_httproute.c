@@ -225,7 +225,7 @@ static void a_gateway_of_gke_checks_the_health_path(void **state UNUSED)
 		"'spec':{'gatewayClassName':'gke-l7-rilb'}}");
 	served_configure(s, "gateway-configs", "{'gatewayName':'edge/google'}");
 	served_settle(s);
-	served_assert_has(s, served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"), "/health");
+	served_assert_has(s, served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"), "\"/health/\"");
 	served_configure(s, "controller-config", "{'operatorMode':'ingress'}");
 	served_settle(s);
 	assert_non_null(served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"));

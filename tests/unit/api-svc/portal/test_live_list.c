@@ -80,8 +80,8 @@ static void only_the_readiness_probe_waits_for_the_list(void **state UNUSED)
 	assert_string_equal(probe_path(s, "livenessProbe"), "/health");
 	image_unpin(s);
 	served_settle(s);
-	assert_string_equal(probe_path(s, "startupProbe"), "/health?live");
-	assert_string_equal(probe_path(s, "livenessProbe"), "/health?live");
+	assert_string_equal(probe_path(s, "startupProbe"), "/health/?live");
+	assert_string_equal(probe_path(s, "livenessProbe"), "/health/?live");
 	assert_string_equal(probe_path(s, "readinessProbe"), "/health");
 }
 

@@ -26,7 +26,7 @@ struct server {
 
 static const char *answer_to(struct server *s, const char *request)
 {
-	if (str_starts(request, "GET /health "))
+	if (str_starts(request, "GET /health/ "))
 		return s->sick-- > 0 ? "HTTP/1.1 503 X\r\n\r\n" : "HTTP/1.1 200 OK\r\n\r\nhealthy";
 	if ((s->open && strstr(request, s->open)) || (s->found && strstr(request, s->found)))
 		return "HTTP/1.1 200 OK\r\n\r\n";
@@ -103,7 +103,7 @@ static void a_gateway_that_needs_a_moment_is_waited_for(void **state)
 {
 	(void)state;
 	proves((struct server){ .sick = 3 }, 5000, NULL);
-	proves((struct server){ .sick = 1000 }, 100, "/health: status 503, expected 200");
+	proves((struct server){ .sick = 1000 }, 100, "/health/: status 503, expected 200");
 }
 
 static void an_open_door_is_found(void **state)
