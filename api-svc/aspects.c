@@ -60,9 +60,11 @@
 #include "api-svc/validate/isolation.h"
 #include "api-svc/validate/member.h"
 #include "api-svc/validate/namesake.h"
+#include "api-svc/workload/acme.h"
 #include "api-svc/workload/balancer.h"
 #include "api-svc/workload/networkpolicy.h"
 #include "api-svc/workload/peers.h"
+#include "api-svc/workload/port80.h"
 #include "api-svc/workload/sizing.h"
 #include "api-svc/workload/target_endpoints.h"
 #include "lib/plan/plan.h"
@@ -118,6 +120,9 @@ static const struct aspect aspects[] = {
 	{ OF_ALL, .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .check = mounts_check, .finish = mounts_finish },
 	{ OF_PODS, .read = balancer_validate },
+	{ OF_PODS, .read = port80_validate, .fill = port80_fill },
+	{ OF_PODS, .read = acme_validate, .fill = acme_fill, .check = acme_check },
+	{ OF_ALL, .finish = acme_finish },
 	{ OF_ALL, .read = isolation_check },
 	{ OF_ALL, .read = variables_read },
 	{ OF_PODS, .read = shutdown_read, .fill = shutdown_fill },

@@ -399,6 +399,8 @@ struct stage_need stage_need_of(
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
 	stage_need_raise(&need, 7, limit_of_version_7(a, in));
 	stage_need_raise(&need, 9, security_of_version_9(a, in));
+	stage_need_raise(
+		&need, 10, in->settings.redirects_http ? "spec.service.redirectHTTP" : NULL);
 	stage_need_raise(&need, 10, in->settings.forwards_health ? "a route for /health" : NULL);
 	return need;
 }

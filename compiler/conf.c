@@ -33,6 +33,7 @@ static const struct field settings_fields[] = {
 	{ "http2", FIELD_BOOL, offsetof(struct toolkit_settings, http2) },
 	{ "limitHeaders", FIELD_BOOL, offsetof(struct toolkit_settings, limit_headers) },
 	{ "forwardHealth", FIELD_FLAG, offsetof(struct toolkit_settings, forwards_health) },
+	{ "redirectHTTP", FIELD_FLAG, offsetof(struct toolkit_settings, redirects_http) },
 };
 
 /* ---- reading lists ---- */

@@ -28,6 +28,7 @@
  *     http2: true
  *     limitHeaders: false
  *     forwardHealth: false                                   # an open route may take /health
+ *     redirectHTTP: false                                    # the pod serves port 80
  *   securities:
  *     - name: default-security-jwt
  *       type: jwt

@@ -28,7 +28,7 @@ struct gateway_state {
 	bool has_failed;     /* no pod is ready, and none is starting */
 	bool weakens_limits; /* a pod has fewer counters than an APIPolicy needs */
 	const char *address; /* of its load balancer; "" without one, and NULL without a Service */
-	const char *certificate_host; /* see cert_host_find; may be NULL */
+	const char *certificate_host; /* see workload/acme.h; may be NULL */
 	const struct json *unfit;     /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
 	const struct json *unserved;  /* by member, a ready pod that cannot load it */
 };

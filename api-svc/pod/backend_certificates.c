@@ -90,6 +90,9 @@ static void listener_check(struct inputs *in, const char *name)
 	in->conf.ingress.tls_secret = name;
 	in->tls_certificate = data_entry(in->arena, o->json, "tls.crt", &n);
 	key = data_entry(in->arena, o->json, "tls.key", &n);
+	/* With ACME, the gateway must run before its first certificate can be issued. */
+	if (!o->json && in->api.acme_hosts.n > 0)
+		return;
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"%s\" of spec.tlsSecretName not found; create it: kubectl create "

@@ -59,8 +59,10 @@ static bool file_is_current(
 }
 
 /* Returns whether a gateway loads such a file as soon as it appears. */
-static bool file_is_expected(const char *folder, const char *entry)
+static bool file_is_expected(const struct inputs *in, const char *folder, const char *entry)
 {
+	if (str_eq(folder, "/etc/gateway/api-tls/"))
+		return in->api.acme_hosts.n > 0 && str_eq(entry, "tls.crt");
 	if (str_eq(folder, "/etc/gateway/trust/") || str_eq(folder, "/etc/gateway/clients/"))
 		return entry[0] != '.' && (str_ends(entry, ".crt") || str_ends(entry, ".pem"));
 	return str_eq(folder, "/etc/gateway/revoked/") && str_eq(entry, "list");
@@ -82,7 +84,7 @@ static const char *folder_find_stale(
 	json_foreach (entry, json_get(source, "data")) {
 		const char *path = arena_printf(c->in->arena, "%s%s", folder, json_key(entry));
 
-		if (file_is_expected(folder, json_key(entry)) &&
+		if (file_is_expected(c->in, folder, json_key(entry)) &&
 			!file_is_current(c, path, source, json_key(entry)))
 			return path;
 	}

@@ -53,6 +53,7 @@ static void listeners_fill(const struct inputs *in, struct pod *pod)
 
 	root.settings.http_port = (uint16_t)in->conf.http_port;
 	root.settings.https_port = (uint16_t)in->conf.https_port;
+	root.settings.redirects_http = in->api.redirects_http;
 	stage_fill_template(&(struct stage){ .text = stage_text(in->arena, &root) }, pod);
 }
 

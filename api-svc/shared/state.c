@@ -8,12 +8,12 @@
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/shared/pod_reports.h"
 #include "api-svc/stage/reports.h"
+#include "api-svc/workload/acme.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/x509/cert.h"
 
 void state_need(const struct inputs *in, struct needs *n)
 {
@@ -47,7 +47,7 @@ void state_apply(struct plan *p, const struct inputs *in, const struct json *unf
 		.has_failed = !is_available && !is_starting,
 		.weakens_limits = pods_weaken_limits(in),
 		.address = address,
-		.certificate_host = cert_host_find(p->arena, in->tls_certificate, address),
+		.certificate_host = acme_or_certificate_host(in, address),
 		.unfit = unfit,
 		.unserved = pod_reports_list_unserved(p, in),
 	};

@@ -5,6 +5,7 @@
 #include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/workload/acme.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -12,7 +13,6 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/x509/cert.h"
 
 enum {
 	/* Limited, like MAX_PATH, so that `urls` and `clusterUrls` fit into one event. */
@@ -104,10 +104,10 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
  * certificate is not valid for that address. Returns NULL if there is none. */
 static const char *certificate_host(const struct plan *p, const struct inputs *in)
 {
-	const char *host = in->gateways.routed
-				   ? gateways_state(in, in->gateways.routed).certificate_host
-				   : cert_host_find(p->arena, in->tls_certificate,
-					     json_get_str(p->status, "endpoint"));
+	const char *host =
+		in->gateways.routed
+			? gateways_state(in, in->gateways.routed).certificate_host
+			: acme_or_certificate_host(in, json_get_str(p->status, "endpoint"));
 
 	return host && condition_is_true(p, COND_EXPOSED) && !route_origin(in) ? host : NULL;
 }

@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/workload/workload.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
@@ -27,7 +28,19 @@ const char *networkpolicy_name(const struct inputs *in)
 	return arena_printf(in->arena, "%s-mgw", in->name);
 }
 
-/* Builds a policy with three rules: the https and http ports are open to everyone, the metrics port
+static struct json *traffic_rule(const struct inputs *in)
+{
+	struct json *ports = json_format(in->arena,
+		"[{'protocol':'TCP','port':%l},{'protocol':'TCP','port':%l}]", in->conf.https_port,
+		in->conf.http_port);
+
+	if (in->api.redirects_http)
+		json_add(ports, json_format(in->arena, "{'protocol':'TCP','port':%d}",
+					SETTING_REDIRECT_PORT));
+	return json_format(in->arena, "{'ports':%j}", ports);
+}
+
+/* Builds a policy with three rules: the ports for callers are open to everyone, the metrics port
  * is restricted by metrics_rule, and UDP is open between the gateway's own replicas. */
 static struct json *policy_manifest(const struct inputs *in)
 {
@@ -36,11 +49,9 @@ static struct json *policy_manifest(const struct inputs *in)
 
 	return json_format(in->arena,
 		"{'apiVersion':'networking.k8s.io/v1','kind':'NetworkPolicy','metadata':{'name':%s},"
-		"'spec':{'podSelector':%j,'policyTypes':['Ingress'],'ingress':["
-		"{'ports':[{'protocol':'TCP','port':%l},{'protocol':'TCP','port':%l}]},%j,"
+		"'spec':{'podSelector':%j,'policyTypes':['Ingress'],'ingress':[%j,%j,"
 		"{'ports':[{'protocol':'UDP'}],'from':[{'podSelector':%j}]}]}}",
-		networkpolicy_name(in), pods, in->conf.https_port, in->conf.http_port,
-		metrics_rule(in), pods);
+		networkpolicy_name(in), pods, traffic_rule(in), metrics_rule(in), pods);
 }
 
 void networkpolicy_apply(struct plan *p, const struct inputs *in)

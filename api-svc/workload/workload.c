@@ -9,6 +9,7 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/workload/balancer.h"
+#include "api-svc/workload/port80.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/conf/metrics.h"
@@ -173,6 +174,8 @@ struct json *workload_service(const struct inputs *in, const char *gateway)
 		ports, service_port(a, "https", service_port_of(in, gateway), in->conf.https_port));
 	if (routes_allow_http(in))
 		json_add(ports, service_port(a, "http", in->conf.http_port, in->conf.http_port));
+	if (is_balanced)
+		port80_add_to_service(in, ports);
 	if (in->conf.observability)
 		json_add(ports,
 			service_port(a, "metrics", GATEWAY_METRICS_PORT, GATEWAY_METRICS_PORT));

@@ -316,7 +316,7 @@ static void findings_check(struct api_checker *k)
 		else if (finding_is_fatal(f->kind))
 			reader_refuse(
 				&k->r, "InvalidObject", field_place(k, f->path), "%s", f->message);
-		else if (str_eq(f->path, "spec.mode"))
+		else if (str_eq(f->path, "spec.mode") || str_eq(f->path, "spec.service.acmeHosts"))
 			reader_warn(
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }

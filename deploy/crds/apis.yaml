@@ -749,6 +749,16 @@ spec:
                       description: The CIDR ranges from which the load balancer accepts connections. Defaults to all addresses.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
+                    redirectHTTP:
+                      type: boolean
+                      description: Opens port 80 of the gateway's own load balancer, which redirects GET and HEAD to HTTPS. Defaults to false.
+                    acmeHosts:
+                      type: array
+                      description: >-
+                        Up to 16 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
+                        With this field, the gateway starts before the Secret of tlsSecretName exists.
+                      x-kubernetes-list-type: atomic
+                      items: {type: string}
                 portal:
                   type: object
                   description: How the API is listed in the portal, if the portal is installed. Changes do not trigger a build.
@@ -1055,7 +1065,7 @@ spec:
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                 endpoint: {type: string, description: "The external address of the gateway, or <pending>."}
-                certificateHost: {type: string, description: "The DNS name in the gateway's certificate, which replaces the load balancer's address in URLs."}
+                certificateHost: {type: string, description: "The first of service.acmeHosts, or else the DNS name in the gateway's certificate. It replaces the load balancer's address in URLs."}
                 urls:
                   type: array
                   description: >-
@@ -1086,4 +1096,4 @@ spec:
                   type: string
                   description: >-
                     Identifies the image, issuers, limits and backends that all pods use. The gateway returns it in the
-                    X-Apim-Revision header of /health.
+                    X-Apim-Revision header of /health/.

@@ -156,6 +156,16 @@ spec:
                       description: The CIDR ranges from which the load balancer accepts connections. Defaults to all addresses.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
+                    redirectHTTP:
+                      type: boolean
+                      description: Opens port 80 of the gateway's own load balancer, which redirects GET and HEAD to HTTPS. Defaults to false.
+                    acmeHosts:
+                      type: array
+                      description: >-
+                        Up to 16 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
+                        With this field, the gateway starts before the Secret of tlsSecretName exists.
+                      x-kubernetes-list-type: atomic
+                      items: {type: string}
             status:
               type: object
               description: The observed state. Only the operator writes it.

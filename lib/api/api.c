@@ -50,7 +50,9 @@ struct written {
 	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_OBJECT), \
 	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL), \
 	SPEC_FIELD("service.loadBalancerClass", api.balancer_class, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING), \
-	SPEC_FIELD("service.loadBalancerSourceRanges", api.balancer_ranges, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRINGS)
+	SPEC_FIELD("service.loadBalancerSourceRanges", api.balancer_ranges, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRINGS), \
+	SPEC_FIELD("service.redirectHTTP", api.redirects_http, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_BOOL), \
+	SPEC_FIELD("service.acmeHosts", api.acme_hosts, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS)
 
 const struct spec_field shared_gateway_fields[] = {
 	POD_FIELDS,

@@ -109,6 +109,8 @@ struct api {
 	bool dual_stack;
 	const char *balancer_class;
 	struct vec balancer_ranges; /* const char * */
+	bool redirects_http;
+	struct vec acme_hosts; /* const char *, unchecked */
 	const char *tls_secret;
 };
 

@@ -1,6 +1,7 @@
 #include "lib/base/gzip.h"
 
 #include <stdlib.h>
+#include <string.h>
 #define ZLIB_CONST
 #include <zlib.h>
 
@@ -58,4 +59,9 @@ bool gzip_unpack(struct arena *a, const char **bytes, size_t *n, size_t max, str
 	*n = z.total_out;
 	*bytes = arena_dupn(a, z.next_out - *n, *n);
 	return true;
+}
+
+unsigned long gzip_adler32(const char *text)
+{
+	return adler32_z(1, (const Bytef *)text, strlen(text));
 }

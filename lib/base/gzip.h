@@ -17,4 +17,7 @@ const char *gzip_pack(struct arena *a, const char *text, size_t n, size_t *ret_n
  * gzip is left unchanged. Fails with ERR_LIMIT if the result exceeds max bytes. */
 bool gzip_unpack(struct arena *a, const char **bytes, size_t *n, size_t max, struct err *err);
 
+/* Returns the Adler-32 checksum (RFC 1950) of a text. */
+unsigned long gzip_adler32(const char *text);
+
 #endif

@@ -121,6 +121,7 @@
 #define REASON_SERVICE_CONFLICT "ServiceConflict"
 #define REASON_CERT_EXPIRED "CertificateExpired"
 #define REASON_CERT_NOT_YET_VALID "CertificateNotYetValid"
+#define REASON_CERT_PENDING "CertificatePending"
 #define REASON_CERT_EXPIRES_SOON "CertificateExpiresSoon"
 #define REASON_FIELDS_IGNORED "FieldsIgnored"
 #define REASON_NONE_IGNORED "NoFieldsIgnored"

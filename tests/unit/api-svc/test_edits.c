@@ -86,6 +86,8 @@ static const char *const edits[][3] = {
 	{ "service.dualStack", "true" },
 	{ "service.loadBalancerClass", "'example.com/internal'" },
 	{ "service.loadBalancerSourceRanges", "['10.0.0.0/8']" },
+	{ "service.redirectHTTP", "true" },
+	{ "service.acmeHosts", "['shop.example']", "{'service':{'redirectHTTP':true}}" },
 	{ "portal.state", "'BLOCKED'" },
 	{ "portal.visibility", "'public'" },
 	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },

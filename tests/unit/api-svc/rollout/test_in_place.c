@@ -1,11 +1,15 @@
 /* Settings and mounted files reach running pods, and the status follows what the pods report. */
+#include <time.h>
+
 #include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 #include "lib/svc/service.h"
+#include "lib/x509/make.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -326,6 +330,33 @@ static void a_new_or_changed_file_is_awaited_until_the_pod_reports_it(void **sta
 	}
 }
 
+static void the_first_certificate_is_awaited_until_the_pod_reports_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, JWT("good"));
+	char *pem, *key;
+	struct err err;
+
+	assert_true(cert_make(a, "shop", "DNS:shop.example", &pem, &key, &err));
+	s->memory.now_ms = 1000 * (int64_t)time(NULL);
+	served_configure(s, "controller-config", "{'operatorMode':'default'}");
+	served_spec(s,
+		"{'tlsSecretName':'tls','service':{'redirectHTTP':true,'acmeHosts':['shop.example']}}");
+	served_settle(s);
+	pod_create(s, "a", "True");
+	served_put(s, "Secret", "tls",
+		arena_printf(a, "'data':{'tls.crt':'%s','tls.key':'%s'}",
+			base64_encode(a, pem, strlen(pem)), base64_encode(a, key, strlen(key))));
+	served_settle(s);
+	served_reconcile_after(s, 1);
+	served_says(s, "Reconciling", "True VolumesSyncing");
+	assert_string_not_equal(pod_mark(s, "a"), "");
+	pod_reports(s, "a", "files",
+		json_format(a, "{'/etc/gateway/api-tls/tls.crt':%s}",
+			arena_dupn(a, sha256_hex(a, pem, strlen(pem)), 16)));
+	served_says(s, "Reconciling", "absent");
+}
+
 static void an_issuer_that_no_pod_can_confirm_is_tried_by_a_rollout(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -371,6 +402,7 @@ int main(void)
 		cmocka_unit_test(a_gateway_without_reports_gets_rollouts_from_then_on),
 		cmocka_unit_test(a_password_is_awaited_until_the_pod_reports_it),
 		cmocka_unit_test(a_new_or_changed_file_is_awaited_until_the_pod_reports_it),
+		cmocka_unit_test(the_first_certificate_is_awaited_until_the_pod_reports_it),
 		cmocka_unit_test(an_issuer_that_no_pod_can_confirm_is_tried_by_a_rollout),
 	};
 
