@@ -18,6 +18,7 @@ ingredients() {
 	envoy) dpkg-query -W libc6 ;;
 	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;
 	keda | envoy-gateway) readlink "$REPO/build/tools/$1" ;;
+	acmesolver) readlink "$REPO/build/tools/cert-manager" ;;
 	*) readlink -f "$TOOLS_BIN/$(program_of "$1")" ;;
 	esac
 }
@@ -70,6 +71,7 @@ for name in "${names[@]}"; do
 	case $name in
 	pause | toolbox | envoy) ;;
 	traefik | keda | envoy-gateway) "$LOCAL/counterparts.sh" "$name" 8>&- ;;
+	acmesolver) "$LOCAL/counterparts.sh" cert-manager 8>&- ;;
 	*) "$LOCAL/build.sh" "$(group_of "$name")" 8>&- ;;
 	esac
 	push "$name"

@@ -19,6 +19,7 @@ fill() {
 	envoy) fill_envoy "$dir/root" ;;
 	traefik) fill_traefik "$dir/root" ;;
 	keda | envoy-gateway) cp "$REPO/build/tools/$name"/bin/* "$dir" ;;
+	acmesolver) cp "$REPO/build/tools/cert-manager/bin/acmesolver" "$dir" ;;
 	*) cp -L "$TOOLS_BIN/$(program_of "$name")" "$dir" ;;
 	esac
 	if [[ $name == kaniko ]]; then

@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# The manifests of the manual's page make a gateway an application's only proxy. cert-manager gets its certificate by HTTP-01.
+# full (cert-manager): it needs cert-manager and pebble
+# alone: it changes the allowed hosts, and runs cert-manager for the whole cluster
+# shellcheck source=tests/e2e/lib.sh
+. "$(dirname "$(readlink -f "$0")")/../lib.sh"
+only_locally "it installs cert-manager"
+story "from a Deployment to https://shop.example"
+export no_proxy='*' NO_PROXY='*'
+
+# block N: prints the page's YAML block with that number.
+block() { awk -v n="$1" '/^```/ { on = /yaml/ && ++i == n; next } on' docs/how-to/put-an-application-online.md; }
+in_background() { # NAME COMMAND…
+	"${@:2}" >"$TMP/$1.log" 2>&1 &
+	afterwards "kill $!"
+}
+
+# ---- a DNS server, an ACME server that accepts no earlier proof, and cert-manager ----
+
+dns=127.0.0.1:$(free_port) records=127.0.0.1:$(free_port) acme=127.0.0.1:$(free_port) roots=127.0.0.1:$(free_port)
+in_background dns build/tools/pebble/bin/pebble-challtestsrv -dns01 "$dns" -management "$records" \
+	-defaultIPv4 '' -defaultIPv6 '' -http01 '' -https01 '' -tlsalpn01 ''
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=pebble -addext subjectAltName=IP:127.0.0.1 \
+	-keyout "$TMP/pebble.key" -out "$TMP/pebble.crt" 2>/dev/null
+cat >"$TMP/pebble.json" <<END
+{"pebble": {"listenAddress": "$acme", "managementListenAddress": "$roots", "httpPort": 80, "tlsPort": 443,
+  "certificate": "$TMP/pebble.crt", "privateKey": "$TMP/pebble.key"}}
+END
+in_background pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_AUTHZREUSE=0 PEBBLE_WFE_NONCEREJECT=0 \
+	build/tools/pebble/bin/pebble -config "$TMP/pebble.json" -dnsserver "$dns"
+quietly_within 60 "pebble runs" curl -fsS --cacert "$TMP/pebble.crt" -o "$TMP/root.crt" "https://$roots/roots/0"
+
+now "the solver's image is pushed" env HOME="$OWN_HOME" deploy/local/images.sh acmesolver
+crds=build/tools/cert-manager/crds
+afterwards "kubectl delete --ignore-not-found --timeout=60s -f $crds"
+kubectl apply --server-side -f "$crds" >/dev/null
+quietly_within 60 "its kinds are served" kubectl wait --for=condition=Established --timeout=1s -f "$crds"
+in_background cert-manager build/tools/cert-manager/bin/controllers \
+	--acme-http01-solver-image="$(image_of acmesolver)" --acme-http01-solver-nameservers="$dns"
+afterwards "k delete certificates,orders,challenges --all --timeout=30s" # their finalizers need the controllers
+
+# ---- the page ----
+
+value() { block 1 | python3 -c 'import sys, yaml; print(yaml.safe_load(sys.stdin)["config"][sys.argv[1]].strip())' "$1"; }
+set_key allowedHosts "$(value allowedHosts | sed "s/^shop:/$NS:/")"
+set_key allowedServiceAnnotations "$(value allowedServiceAnnotations)"
+block 2 | sed "s|registry.example/shop:1.0|$(image products)|" | k apply -f - >/dev/null
+block 3 | k apply -f - >/dev/null
+within 300 "the gateway is rolled out without its Secret" ready shop
+now "the status says that it waits for the certificate" is shop CertificatesValid 'False CertificatePending: *shop-tls*'
+quietly_within 60 "the API has an address" is shop Exposed 'True *'
+at=$(address shop) pods=$(pods_of shop)
+same "its URL has the first host" https://shop.example/ "$(k get api shop -o jsonpath='{.status.urls[0]}' | sed 's|/*$|/|')"
+
+# As external-dns would.
+for host in $(k get service shop -o jsonpath='{.metadata.annotations.external-dns\.kubernetes\.io/hostname}' | tr , ' '); do
+	quietly_within 60 "$host has a record" curl -fsS -d "{\"host\": \"$host\", \"addresses\": [\"$at\"]}" "http://$records/add-a"
+done
+
+# visit HOST PATH [CURL…]: calls port 80 on a new connection, follows the redirect, and verifies the certificate.
+visit() {
+	curl -sSL -m $((5 * PATIENCE_SCALE)) --cacert "$TMP/root.crt" --resolve "$1:80:$at" --resolve "$1:443:$at" \
+		-o "$TMP/body" -w '%{http_code} %{url_effective}\n%{certs}' "${@:3}" "http://$1$2"
+}
+within 60 "port 80 redirects to the application" prints '^200 https://shop.example/products' visit shop.example /products -k
+is_untrusted() {
+	local status=0
+	visit shop.example /products || status=$?
+	((status == 60))
+}
+now "no client trusts the gateway's own certificate" is_untrusted
+
+block 4 | sed "s|server: .*|server: https://$acme/dir\n    caBundle: $(base64 -w0 "$TMP/pebble.crt")|" | k apply -f - >/dev/null
+issued() { k describe challenges && tail "$TMP/pebble.log" && k wait --for=condition=Ready --timeout=1s certificate/shop; }
+within 240 "cert-manager proves both hosts, and writes the Secret" issued
+at_most 30 "a redirected call verifies the certificate" \
+	prints '^200 https://shop.example/products\?a=b$' visit shop.example '/products?a=b'
+now "so does a call to the second host" prints '^200 https://www.shop.example/products$' visit www.shop.example /products
+now "a POST is not redirected" prints '^405 http://' visit shop.example /products -d secret
+within 60 "the API no longer waits" lacks . condition shop Reconciling
+now "a token without a solver gets 404" prints '^404 http://' visit shop.example /.well-known/acme-challenge/none
+
+# ---- a renewal under steady calls ----
+
+proofs() { grep -c 'set VALID by completed challenge' "$TMP/pebble.log"; }
+has_seen() { # CERTIFICATES
+	if visit shop.example /products >"$TMP/visit" 2>>"$TMP/failures" && grep -q '^200 ' "$TMP/visit"; then
+		grep -m1 '^Serial Number' "$TMP/visit" >>"$TMP/serials"
+	else
+		echo "a call failed" >>"$TMP/failures"
+	fi
+	(($(sort -u "$TMP/serials" | wc -l) >= $1))
+}
+now "callers see one certificate" has_seen 1
+"$B/tests/e2e/load" --rate=8 --seconds=600 --connections=2 "https://$at:443/products" >"$TMP/load" 2>&1 &
+LOAD=$!
+afterwards "kill $LOAD"
+# This is what cmctl renew does.
+k patch certificate shop --subresource=status --type=json -p '[{"op": "add", "path": "/status/conditions/-",
+	"value": {"type": "Issuing", "status": "True", "reason": "ManuallyTriggered", "message": "renew"}}]' >/dev/null
+within 240 "the renewed certificate reaches the callers" has_seen 2
+same "both hosts were proved again" 4 "$(proofs)"
+same "no new connection failed" "" "$(<"$TMP/failures")"
+no_request_failed "no call on a kept connection failed"
+
+# ---- the application's /health ----
+
+within 60 "/health reaches the application" prints '^200 https://' visit shop.example /health
+k scale deployment web --replicas=0 >/dev/null
+within 60 "a monitor sees that the application is down" prints '^502 https://' visit shop.example /health
+now "the probes' path still reports a healthy gateway" prints '^200 https://' visit shop.example /health/
+same "the probes call that path" "/health/ /health/" "$(k get deployment shop -o json |
+	jq -r '[.spec.template.spec.containers[0] | .startupProbe, .livenessProbe | .httpGet.path | rtrimstr("?live")] | join(" ")')"
+same "the gateway has had one pod throughout" "$pods" "$(pods_of shop)"
+
+edit shop '{"service": {"redirectHTTP": null, "acmeHosts": null}}'
+within 120 "without the fields, the solvers' Services are deleted" lacks acme k get services -o name
+same "and port 80 is closed" 443 "$(k get service shop -o jsonpath='{.spec.ports[*].port}')"
