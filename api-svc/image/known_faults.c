@@ -21,6 +21,7 @@ struct served_operation {
 	const struct inputs *in;
 	const struct contract *contract;
 	const struct contract_api *api;
+	const struct contract_path *path;
 	const struct contract_operation *op;
 };
 
@@ -214,6 +215,13 @@ static bool claim_header_can_be_forged(const struct served_operation *s)
 	return s->op->had_forgeable_header;
 }
 
+static bool semicolon_can_pass_parameter(const struct served_operation *s)
+{
+	return s->api->allows_encoded_semicolons && s->api->n_paths > 1 &&
+	       strchr(s->path->template, '{') &&
+	       (!operation_is_open(s->op) || s->op->source_ranges || s->op->fixed_response);
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -266,6 +274,8 @@ static const struct known_fault faults[] = {
 		"calls can reach the backend path of a route that is hidden or has respond" },
 	{ STAGE_VERSION_ROUTE_GUARDS, claim_header_can_be_forged,
 		"a caller can forge the claim headers of a rule that matches nothing" },
+	{ STAGE_VERSION_SEMICOLONS, semicolon_can_pass_parameter,
+		"a path with %3B can bypass the guards of a path with a parameter" },
 };
 
 static bool contract_is_affected(
@@ -278,7 +288,8 @@ static bool contract_is_affected(
 	for (s.api = c->apis; s.api < c->apis + c->n_apis; s.api++)
 		for (size_t i = 0; i < s.api->n_paths; i++)
 			for (size_t k = 0; k < s.api->paths[i].n_operations; k++) {
-				s.op = &s.api->paths[i].operations[k];
+				s.path = &s.api->paths[i];
+				s.op = &s.path->operations[k];
 				if (fault->affects(&s))
 					return true;
 			}

@@ -7,6 +7,7 @@
 #include "gateway/core/http/reading.h"
 
 #include "gateway/core/contract/stricter.h"
+#include "gateway/core/http/slashes.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -149,8 +150,7 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 	if (!route_is_stricter(r, rival, ALL_RULES))
 		return false;
 	/* A wildcard declares no spelling, although a parameter matches the text "*". */
-	if ((r->route->path->is_route || rival->path->is_route) &&
-		str_ends(r->route->path->template, "/*"))
+	if (str_ends(r->route->path->template, "/*"))
 		return true;
 	documented = arena_printf(r->a, "%s%s", r->route->api->base_path,
 		contract_template_shape(r->a, r->route->path->template));
@@ -197,7 +197,7 @@ static bool trailing_slash_bypasses(const struct reading *r)
 }
 
 /* Returns the path as a servlet container routes it, without ";…" and empty segments. */
-static struct target target_of_servlet(struct arena *a, struct span left)
+static struct span path_of_servlet(struct arena *a, struct span left)
 {
 	char *path = arena_alloc(a, left.n + 1);
 	size_t n = 0;
@@ -212,7 +212,7 @@ static struct target target_of_servlet(struct arena *a, struct span left)
 		n += bare.n;
 		left = span_from(left, segment.n + 1);
 	}
-	return (struct target){ .path = { path, n } };
+	return (struct span){ path, n };
 }
 
 /* Returns whether a backend that reads the request as `path` could reach another API, or an
@@ -220,7 +220,7 @@ static struct target target_of_servlet(struct arena *a, struct span left)
 static bool reading_bypasses(
 	const struct reading *r, struct span path, enum compared_rules compared)
 {
-	const struct target bare = target_of_servlet(r->a, path);
+	const struct target bare = { .path = path };
 	struct route other;
 
 	route_find(r->table, &bare, &other);
@@ -235,6 +235,17 @@ static bool reading_bypasses(
 		(other.path->is_route || r->route->path->is_route))
 		other.path = NULL;
 	return spelling_has_rival(r, &other, bare.path, rival_is_bypassed, r);
+}
+
+/* Returns whether a backend that decodes "%2f" before it splits the path could bypass a rule. Only
+ * some of these backends drop what follows a semicolon. */
+static bool split_path_bypasses(const struct reading *r, const struct target *t)
+{
+	const struct span split = target_with_slashes(r->a, t);
+
+	return reading_bypasses(r, path_of_servlet(r->a, split), ALL_RULES) ||
+	       (memchr(split.at, ';', split.n) &&
+		       reading_bypasses(r, path_merge_slashes(r->a, split), ALL_RULES));
 }
 
 /* Returns whether semicolons occur only in segments that have a parameter of the style `matrix`. */
@@ -256,19 +267,17 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct reading r = { a, table, route, method, t->path };
 
 	if (t->has_encoded_slash &&
-		(!route->api || !route->api->allows_encoded_slashes ||
-			reading_bypasses(&r, target_with_slashes(a, t), ALL_RULES)))
+		(!route->api || !route->api->allows_encoded_slashes || split_path_bypasses(&r, t)))
 		return "encoded slash in the path";
 	if (t->has_encoded_semicolon &&
 		(!route->path || !route->api->allows_encoded_semicolons ||
-			reading_bypasses(&r, t->path, ALL_RULES) ||
-			reading_bypasses(&r, target_with_slashes(a, t), ALL_RULES)))
+			reading_bypasses(&r, path_of_servlet(a, t->path), ALL_RULES)))
 		return "path parameter";
 	/* A servlet reads even a legitimate "/cars/;id=1" as "/cars". Compare only the access
 	 * rules, so that a rate limit on "/cars" does not block all such requests. */
 	if (memchr(t->sent.at, ';', t->sent.n) &&
 		(!route->path || !semicolons_are_in_matrix(route) ||
-			reading_bypasses(&r, t->path, ACCESS_RULES)))
+			reading_bypasses(&r, path_of_servlet(a, t->path), ACCESS_RULES)))
 		return "path parameter";
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
@@ -300,8 +309,8 @@ bool reading_may_match(struct arena *a, const struct route_table *table, const s
 {
 	const struct reading r = { .a = a, .table = table };
 	const struct span split = target_with_slashes(a, t);
-	const struct span paths[] = { t->path, split, target_of_servlet(a, t->path).path,
-		target_of_servlet(a, split).path };
+	const struct span paths[] = { t->path, split, path_merge_slashes(a, split),
+		path_of_servlet(a, t->path), path_of_servlet(a, split) };
 	struct route exact;
 
 	route_find(table, &(struct target){ .path = t->path }, &exact);

@@ -55,6 +55,26 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
 
 
 @pytest.mark.story
+def guards_of_a_parameter_hold_against_an_escaped_semicolon(world, _):
+    gateway = serve(world, OPEN + """x-apim-encoded-semicolons: true
+x-apim-encoded-slashes: true
+paths:
+  /users/*: {get: {}}
+  /users/me: {get: {}}
+  /users/{id}: {get: &closed {x-wso2-disable-security: false}}
+  /teams/{id}: {get: {}}
+  /teams/me: {get: {}}
+  /teams/{id}/keys: {get: *closed}
+  /files/*: {get: {}}
+  /files/{id}/keys: {get: *closed}""")
+    refused = "/users/me%3Bx /teams/%3Bx%2Fkeys /files/%3Bx%2Fkeys /files/%3b%2F%2FKeys /files/%3Bx%2Fkeys.json"
+    passed = "/users/me%3Bx/y /teams/a%3Bb /teams/%3Bx%2Fpublic /files/%3Bx%2Fpublic"
+    rows = ((refused, 400), (passed, 200), ("/users/7%3Bx", 401))
+    expect(gateway, [(path, None, status) for paths, status in rows for path in paths.split()])
+    return gateway
+
+
+@pytest.mark.story
 def guards_and_backend_get_the_same_headers(world, _):
     rules = "x-apim-headers: {request: {fromClaims: {X-Role: role}, set: {X-Team: shop}}}\n"
     with running(Service()) as service:

@@ -285,6 +285,22 @@ static void an_old_image_reports_the_guards_of_routes_that_it_loses(void **state
 	}
 }
 
+static void an_old_image_reports_that_a_semicolon_can_pass_a_parameter(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_pinned(a, "", "{'imageStageVersion':9,'encodedSemicolons':true}");
+
+	served_says(s, "ImageOutdated", NO_FAULT);
+	served_spec(s,
+		"{'operations':[{'match':'DELETE /x/{id}','sourceRanges':{'allow':['10.0.0.0/8']}}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "settings a path with %3B can bypass");
+	served_spec(s, "{'encodedSemicolons':false}");
+	served_settle(s);
+	served_says(s, "ImageOutdated", NO_FAULT);
+}
+
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 {
 	const struct condition_rule *rule =
@@ -306,6 +322,7 @@ int main(void)
 			an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses),
 		cmocka_unit_test(an_old_image_reports_that_retry_on_can_flood_a_canary),
 		cmocka_unit_test(an_old_image_reports_the_guards_of_routes_that_it_loses),
+		cmocka_unit_test(an_old_image_reports_that_a_semicolon_can_pass_a_parameter),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 
