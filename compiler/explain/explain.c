@@ -78,6 +78,9 @@ static const char *refusal_text(
 	if (call_is_hidden(call))
 		return arena_printf(a, "%s is %s", call->route.path->template,
 			is_removed ? "removed by an overlay" : "hidden");
+	if (v->refusal == REFUSAL_NO_PATH && memmem(v->routed_path.at, v->routed_path.n, "//", 2))
+		return "the path has a doubled slash; set mergeSlashes to read it as one. Only the part that "
+		       "a route's * matches can keep it, with encodedSlashes, and without an authorization service or a request hook";
 	if (v->refusal == REFUSAL_NO_PATH)
 		return arena_printf(a, "no %s matches %.*s",
 			call->route.api && call->route.api->has_only_routes
@@ -88,7 +91,7 @@ static const char *refusal_text(
 		return arena_printf(
 			a, "%s has only %.*s", v->path->template, (int)v->allow.n, v->allow.at);
 	if (v->refusal == REFUSAL_BAD_PATH || v->refusal == REFUSAL_TARGET_TOO_LONG)
-		return v->reason;
+		return v->detail ? arena_printf(a, "%s: %s", v->reason, v->detail) : v->reason;
 	if (v->refusal != REFUSAL_NO_BASE_PATH)
 		return NULL;
 	for (size_t i = 0; i < c->n_apis; i++)

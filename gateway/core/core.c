@@ -10,6 +10,7 @@
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/subscription.h"
+#include "gateway/core/bad_path.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/contract/overrides.h"
 #include "gateway/core/cors.h"
@@ -165,41 +166,32 @@ static bool is_preflight(const struct decision *d)
 
 static bool target_is_clear(struct decision *d)
 {
-	const char *why, *remedy;
+	const struct path_refusal *refusal;
+	const char *why;
 
 	if (d->request->target.n > d->core->contract->max_uri_bytes) {
 		fault_set(d->a, REFUSAL_TARGET_TOO_LONG, d->verdict);
 		return false;
 	}
-	if (target_read(d->a, d->request->target, &d->target, &why)) {
-		route_find(d->core->routes, &d->target, &d->route);
-		if (!d->route.path)
-			route_merge_slashes(
-				d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
-		d->verdict->routed_path = d->target.sent;
-		if (d->route.path && d->route.path->is_route && !is_preflight(d))
-			route_fall_through(
-				d->core->routes, &d->target, d->request->method, &d->route);
-		why = route_refusal(
-			d->a, d->core->routes, &d->route, &d->target, d->request->method);
-	}
+	if (!target_read(d->a, d->request->target, &d->target, &why))
+		return bad_path_refuse_malformed(d, why);
+	route_find(d->core->routes, &d->target, &d->route);
+	if (!d->route.path)
+		route_merge_slashes(
+			d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
+	d->verdict->routed_path = d->target.sent;
+	if (d->route.path && d->route.path->is_route && !is_preflight(d))
+		route_fall_through(d->core->routes, &d->target, d->request->method, &d->route);
+	refusal = route_refusal(d->a, d->core->routes, &d->route, &d->target, d->request->method);
+	/* Only an address that may call the API learns about its settings. */
+	if (refusal)
+		return bad_path_refuse(
+			d, refusal, d->route.api && api_admits_source(d->route.api, d->request));
 	/* A proxy that decodes twice would have routed this path as another member's. The path of a
 	 * tool call has passed no proxy. */
-	if (!why && d->core->is_member && !d->mcp && target_hides_dot_segment(d->a, &d->target))
-		why = "dot segment in the path";
-	if (!why)
-		return true;
-	/* Only an address that may call the API learns about its settings. */
-	remedy = d->route.api && api_admits_source(d->route.api, d->request)
-			 ? route_refusal_remedy(&d->route, &d->target)
-			 : NULL;
-	fault_describe(d->a, REFUSAL_BAD_PATH,
-		remedy ? arena_printf(
-				 d->a, "%s: %s", refusals[REFUSAL_BAD_PATH].description, remedy)
-		       : NULL,
-		d->verdict);
-	d->verdict->reason = why;
-	return false;
+	if (d->core->is_member && !d->mcp && target_hides_dot_segment(d->a, &d->target))
+		return bad_path_refuse_malformed(d, "dot segment in the path");
+	return true;
 }
 
 static bool health_handle(struct decision *d)
@@ -317,14 +309,15 @@ static bool method_exists(struct decision *d)
 
 static bool backend_path_is_clear(struct decision *d)
 {
-	struct verdict *v = d->verdict;
+	const struct contract_operation *op = d->verdict->operation;
+	const char *rival = op->rivals ? backend_path_find_rival(d->a, op, &d->route) : NULL;
 
-	if (!v->operation->rivals || !backend_path_reaches_rival(d->a, v->operation, &d->route))
-		return true;
-	fault_set(d->a, REFUSAL_BAD_PATH, v);
-	v->reason = "the backend's path belongs to a guarded operation";
-	v->operation = NULL; /* as for every refused path */
-	return false;
+	if (rival)
+		return bad_path_refuse_at_backend(d, rival);
+	if (d->route.has_empty_segment &&
+		backend_path_names_host(d->a, d->core->contract, op, &d->route))
+		return bad_path_refuse_host(d);
+	return true;
 }
 
 static bool source_may_call_operation(struct decision *d)

@@ -134,19 +134,46 @@ const char *backend_path_reverse(
 	return s.len > 0 ? s.ptr : "/";
 }
 
-bool backend_path_reaches_rival(
+/* Returns the path that the backend gets, below the path of its URL. */
+static struct span backend_path_of_call(
 	struct arena *a, const struct contract_operation *op, const struct route *route)
 {
-	struct span sent = route_forward(a, route, span_of(""));
+	const struct span sent = route_forward(a, route, span_of(""));
+
+	return op->backend_path ? backend_path_apply(a, op->backend_path, sent) : sent;
+}
+
+const char *backend_path_find_rival(
+	struct arena *a, const struct contract_operation *op, const struct route *route)
+{
+	const struct span sent = backend_path_of_call(a, op, route);
 	struct target t;
 	const char *why;
 
-	if (op->backend_path)
-		sent = backend_path_apply(a, op->backend_path, sent);
 	if (!target_read(a, sent.n > 0 ? sent : span_of("/"), &t, &why))
-		return true;
+		return op->rivals->paths[0].template;
 	t.path = span_of(arena_printf(a, "%s%.*s", op->rivals->prefix, (int)t.path.n, t.path.at));
-	return reading_may_match(a, op->rivals->table, &t);
+	const struct contract_path *rival =
+		reading_find_match(a, op->rivals->table, &t, op->route && target_needs_cut(&t));
+
+	return rival ? rival->template : NULL;
+}
+
+static bool endpoint_has_url_without_path(const struct contract *c, size_t endpoint)
+{
+	for (size_t i = 0; endpoint != SIZE_MAX && i < c->endpoints[endpoint].n_urls; i++)
+		if (!*c->targets[c->endpoints[endpoint].targets[i]].path)
+			return true;
+	return false;
+}
+
+bool backend_path_names_host(struct arena *a, const struct contract *c,
+	const struct contract_operation *op, const struct route *route)
+{
+	return !op->fixed_response &&
+	       span_starts_nocase(backend_path_of_call(a, op, route), "//") &&
+	       (endpoint_has_url_without_path(c, op->endpoint) ||
+		       endpoint_has_url_without_path(c, op->sandbox));
 }
 
 /* ---- loading ---- */

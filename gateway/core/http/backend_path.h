@@ -46,8 +46,14 @@ bool backend_path_prefixes(struct arena *a, const struct backend_path *p, struct
 const char *backend_path_reverse(
 	struct arena *a, const struct backend_path *p, const char *template, struct span path);
 
-/* Returns whether the backend might route the call to one of op->rivals, which must not be NULL. */
-bool backend_path_reaches_rival(
+/* Returns the template of one of op->rivals to which the backend might route the call, or NULL if
+ * there is none. op->rivals must not be NULL. */
+const char *backend_path_find_rival(
 	struct arena *a, const struct contract_operation *op, const struct route *route);
+
+/* Returns whether a backend would get a path that begins with "//". A parser of URLs reads
+ * "//x/admin" as the host "x" and the path "/admin". */
+bool backend_path_names_host(struct arena *a, const struct contract *c,
+	const struct contract_operation *op, const struct route *route);
 
 #endif

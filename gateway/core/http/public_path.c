@@ -103,7 +103,7 @@ bool public_path_reaches(struct arena *a, const struct public_paths *all,
 	route_fall_through(all->routes, &target, METHOD_GET, &route);
 	return path_find_get(route.path) == op &&
 	       !route_refusal(a, all->routes, &route, &target, METHOD_GET) &&
-	       !(op->rivals && backend_path_reaches_rival(a, op, &route));
+	       !(op->rivals && backend_path_find_rival(a, op, &route));
 }
 
 const char *public_path_find(struct arena *a, const struct public_paths *all,

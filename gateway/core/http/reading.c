@@ -7,6 +7,7 @@
 #include "gateway/core/http/reading.h"
 
 #include "gateway/core/contract/stricter.h"
+#include "gateway/core/http/segment.h"
 #include "gateway/core/http/slashes.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -19,7 +20,22 @@ struct reading {
 	const struct route *route;
 	enum method method;
 	struct span path;
+	struct finding *found;
 };
+
+/* What the checks have found last, for the message about a refusal. */
+struct finding {
+	const struct contract_api *api;
+	const struct contract_path *rival;
+	bool is_without_suffix;
+};
+
+/* Records the rival, and returns true. */
+static bool rival_record(const struct reading *r, const struct route *rival)
+{
+	*r->found = (struct finding){ rival->api, rival->path, false };
+	return true;
+}
 
 static struct api_operation operation_find(const struct route *route, enum method method)
 {
@@ -130,9 +146,25 @@ static bool spelling_has_rival(const struct reading *r, const struct route *exac
 	for (size_t i = 0; i < ARRAY_LEN(ends) && ends[i]; i++)
 		if (route_has_rival(r->table, exact,
 			    (struct span){ lower, (size_t)(ends[i] - lower) }, rival_ignores_suffix,
-			    &test))
+			    &test)) {
+			r->found->is_without_suffix = true;
 			return true;
+		}
 	return false;
+}
+
+/* Returns whether the part of the target before its cut matches a rival for which `accepts` is
+ * true. If any kind of slash follows, a rival below that part counts, too. */
+static bool cut_has_rival(const struct reading *r, const struct route *exact,
+	const struct target *t, bool (*accepts)(const void *arg, const struct route *rival))
+{
+	const struct span part = target_cut(t);
+	const struct span after = span_from(target_with_slashes(r->a, t), part.n);
+	const char *lower = str_lower(r->a, arena_dupn(r->a, part.at, part.n));
+
+	return spelling_has_rival(r, exact, part, accepts, r) ||
+	       route_has_rival_at_cut(r->table, exact, span_of(lower),
+		       memchr(after.at, '/', after.n) != NULL, accepts, r);
 }
 
 static bool rival_has_path(const void *path, const struct route *rival)
@@ -149,6 +181,7 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 
 	if (!route_is_stricter(r, rival, ALL_RULES))
 		return false;
+	(void)rival_record(r, rival);
 	/* A wildcard declares no spelling, although a parameter matches the text "*". */
 	if (str_ends(r->route->path->template, "/*"))
 		return true;
@@ -176,10 +209,11 @@ static bool catch_all_is_bypassed(const void *reading, const struct route *rival
 	/* A multi-segment parameter is a catch-all only at the end of its path. */
 	if (rival->path->spanning)
 		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
-		       route_is_stricter(r, rival, ALL_RULES);
+		       route_is_stricter(r, rival, ALL_RULES) && rival_record(r, rival);
 	/* A wildcard path counts only if no more specific wildcard would take the request. */
 	return rival_is_wildcard(r, rival) && route_is_stricter(r, rival, ALL_RULES) &&
-	       !spelling_has_rival(r, rival, r->path, rival_is_wildcard, r);
+	       !spelling_has_rival(r, rival, r->path, rival_is_wildcard, r) &&
+	       rival_record(r, rival);
 }
 
 /* Returns whether a trailing slash that differs from the document's bypasses a rule. A strict
@@ -226,7 +260,7 @@ static bool reading_bypasses(
 	route_find(r->table, &bare, &other);
 	route_fall_through(r->table, &bare, r->method, &other);
 	if (other.api != r->route->api || route_is_stricter(r, &other, compared))
-		return true;
+		return rival_record(r, &other);
 	/* If this path lacks the method, a backend would try the next matching path. */
 	if (!operation_find(&other, r->method).operation)
 		other.path = NULL;
@@ -261,53 +295,144 @@ static bool semicolons_are_in_matrix(const struct route *route)
 	return true;
 }
 
-const char *route_refusal(struct arena *a, const struct route_table *table,
-	const struct route *route, const struct target *t, enum method method)
+/* Returns the decoded or sent path without the rest that the "*" of a route matches. */
+static struct span path_before_rest(const struct route *route, struct span path)
 {
-	const struct reading r = { a, table, route, method, t->path };
+	struct span left = path;
 
-	if (t->has_encoded_slash &&
-		(!route->api || !route->api->allows_encoded_slashes || split_path_bypasses(&r, t)))
-		return "encoded slash in the path";
+	if (!path_is_wildcard_route(route->path))
+		return path;
+	const char *base = route->api->base_path, *template = route->path->template;
+	uint32_t n = contract_template_segment(base, strchr(base, '\0')) +
+		     contract_template_segment(template, strrchr(template, '/'));
+
+	for (; n > 0 && left.n > 0; n--)
+		(void)segment_cut(&left);
+	return (struct span){ path.at, path.n - left.n };
+}
+
+static bool span_contains(struct span text, char c)
+{
+	return memchr(text.at, c, text.n) != NULL;
+}
+
+enum ambiguity target_needs_cut(const struct target *t)
+{
+	if (t->has_encoded_backslash)
+		return AMBIGUITY_BACKSLASH;
+	if (span_contains(t->sent, ';'))
+		return AMBIGUITY_SEMICOLON;
+	return memmem(t->sent.at, t->sent.n, "//", 2) ? AMBIGUITY_EMPTY_SEGMENT : AMBIGUITY_NONE;
+}
+
+static const struct path_refusal *refusal_new(
+	const struct reading *r, enum ambiguity ambiguity, enum path_obstacle obstacle)
+{
+	struct path_refusal *refusal = arena_alloc(r->a, sizeof(*refusal));
+
+	*refusal = (struct path_refusal){ ambiguity, obstacle, r->found->api, r->found->rival };
+	return refusal;
+}
+
+/* Refuses a character that the API does not allow, or that stands in the wrong part of the path. */
+static const struct path_refusal *characters_check(const struct reading *r, const struct target *t)
+{
+	const struct route *route = r->route;
+	const bool allows_slashes = route->api && route->api->allows_encoded_slashes;
+	const bool allows_semicolons = route->api && route->api->allows_encoded_semicolons;
+
+	if (span_contains(path_before_rest(route, t->path), '\\'))
+		return refusal_new(r, AMBIGUITY_BACKSLASH, PATH_IS_OUTSIDE_REST);
+	if (t->has_encoded_backslash && !allows_slashes)
+		return refusal_new(r, AMBIGUITY_BACKSLASH, PATH_NEEDS_SETTING);
+	if (t->has_encoded_slash && !allows_slashes)
+		return refusal_new(r, AMBIGUITY_ENCODED_SLASH, PATH_NEEDS_SETTING);
+	if (t->has_encoded_semicolon && !allows_semicolons)
+		return refusal_new(r, AMBIGUITY_ENCODED_SEMICOLON, PATH_NEEDS_SETTING);
+	if (t->has_encoded_semicolon && !route->path)
+		return refusal_new(r, AMBIGUITY_ENCODED_SEMICOLON, PATH_IS_OUTSIDE_REST);
+	if (!span_contains(t->sent, ';') || (route->path && semicolons_are_in_matrix(route)))
+		return NULL;
+	if (span_contains(path_before_rest(route, t->sent), ';'))
+		return refusal_new(r, AMBIGUITY_SEMICOLON, PATH_IS_OUTSIDE_REST);
+	return allows_semicolons ? NULL : refusal_new(r, AMBIGUITY_SEMICOLON, PATH_NEEDS_SETTING);
+}
+
+/* Checks a call to a route whose rest contains ";", "//" or "%5c". */
+static const struct path_refusal *cut_check(const struct reading *r, const struct target *t)
+{
+	struct route exact = *r->route;
+
+	if (api_shows_paths(exact.api))
+		return refusal_new(r, target_needs_cut(t), PATH_IS_SHOWN);
+	/* After "%2f" in a parameter, a backend may leave the route, so wider paths count, too. */
+	if (target_cut(t).n < path_before_rest(&exact, t->path).n)
+		exact.path = NULL;
+	return cut_has_rival(r, &exact, t, rival_is_bypassed)
+		       ? refusal_new(r, target_needs_cut(t), PATH_HAS_RIVAL)
+		       : NULL;
+}
+
+/* Checks a path that contains a semicolon, or another kind of slash than a single "/". */
+static const struct path_refusal *separators_check(const struct reading *r, const struct target *t)
+{
+	const struct path_refusal *refusal = characters_check(r, t);
+
+	if (refusal)
+		return refusal;
+	if (path_is_wildcard_route(r->route->path) && target_needs_cut(t))
+		return cut_check(r, t);
+	if (t->has_encoded_slash && split_path_bypasses(r, t))
+		return refusal_new(r, AMBIGUITY_ENCODED_SLASH, PATH_HAS_RIVAL);
 	if (t->has_encoded_semicolon &&
-		(!route->path || !route->api->allows_encoded_semicolons ||
-			reading_bypasses(&r, path_of_servlet(a, t->path), ALL_RULES)))
-		return "path parameter";
+		reading_bypasses(r, path_of_servlet(r->a, t->path), ALL_RULES))
+		return refusal_new(r, AMBIGUITY_ENCODED_SEMICOLON, PATH_HAS_RIVAL);
 	/* A servlet reads even a legitimate "/cars/;id=1" as "/cars". Compare only the access
 	 * rules, so that a rate limit on "/cars" does not block all such requests. */
-	if (memchr(t->sent.at, ';', t->sent.n) &&
-		(!route->path || !semicolons_are_in_matrix(route) ||
-			reading_bypasses(&r, path_of_servlet(a, t->path), ACCESS_RULES)))
-		return "path parameter";
+	if (span_contains(t->sent, ';') &&
+		reading_bypasses(r, path_of_servlet(r->a, t->path), ACCESS_RULES))
+		return refusal_new(r, AMBIGUITY_SEMICOLON, PATH_HAS_RIVAL);
+	return NULL;
+}
+
+static enum ambiguity spelling_ambiguity(const struct finding *found, const struct target *t)
+{
+	if (found->is_without_suffix)
+		return AMBIGUITY_SUFFIX;
+	return t->has_encoded_semicolon ? AMBIGUITY_ENCODED_SEMICOLON : AMBIGUITY_SPELLING;
+}
+
+const struct path_refusal *route_refusal(struct arena *a, const struct route_table *table,
+	const struct route *route, const struct target *t, enum method method)
+{
+	struct finding found = { 0 };
+	const struct reading r = { a, table, route, method, t->path, &found };
+
+	if (t->has_encoded_slash || t->has_encoded_semicolon || t->has_encoded_backslash ||
+		route->has_empty_segment || span_contains(t->sent, ';')) {
+		const struct path_refusal *refusal = separators_check(&r, t);
+
+		if (refusal)
+			return refusal;
+	}
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
-		return "another spelling of a guarded path";
+		return refusal_new(&r, spelling_ambiguity(&found, t), PATH_HAS_RIVAL);
 	if (route->path && trailing_slash_bypasses(&r))
-		return "the last slash differs from the document";
+		return refusal_new(&r, AMBIGUITY_LAST_SLASH, PATH_HAS_RIVAL);
 	return NULL;
 }
 
-const char *route_refusal_remedy(const struct route *route, const struct target *t)
+static bool rival_is_any(const void *reading, const struct route *rival)
 {
-	if (t->has_encoded_slash && !route->api->allows_encoded_slashes)
-		return "it has %2F, which needs the API's setting encodedSlashes";
-	if (t->has_encoded_semicolon && !route->api->allows_encoded_semicolons)
-		return "it has %3B, which needs the API's setting encodedSemicolons";
-	if (memchr(t->sent.at, ';', t->sent.n))
-		return route->api->allows_encoded_semicolons
-			       ? "it has a semicolon, which must be sent as %3B"
-			       : "it has a semicolon, which needs %3B and the API's setting encodedSemicolons";
-	return NULL;
+	return rival_record(reading, rival);
 }
 
-static bool rival_is_any(const void *arg UNUSED, const struct route *rival UNUSED)
+const struct contract_path *reading_find_match(
+	struct arena *a, const struct route_table *table, const struct target *t, bool is_cut)
 {
-	return true;
-}
-
-bool reading_may_match(struct arena *a, const struct route_table *table, const struct target *t)
-{
-	const struct reading r = { .a = a, .table = table };
+	struct finding found = { 0 };
+	const struct reading r = { .a = a, .table = table, .found = &found };
 	const struct span split = target_with_slashes(a, t);
 	const struct span paths[] = { t->path, split, path_merge_slashes(a, split),
 		path_of_servlet(a, t->path), path_of_servlet(a, split) };
@@ -315,9 +440,9 @@ bool reading_may_match(struct arena *a, const struct route_table *table, const s
 
 	route_find(table, &(struct target){ .path = t->path }, &exact);
 	if (exact.path)
-		return true;
+		return exact.path;
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
-		if (spelling_has_rival(&r, &exact, paths[i], rival_is_any, NULL))
-			return true;
-	return false;
+		if (spelling_has_rival(&r, &exact, paths[i], rival_is_any, &r))
+			return found.rival;
+	return is_cut && cut_has_rival(&r, &exact, t, rival_is_any) ? found.rival : NULL;
 }

@@ -112,6 +112,24 @@ static bool has_empty_segment(struct span path)
 	return false;
 }
 
+bool path_is_wildcard_route(const struct contract_path *p)
+{
+	return p && p->is_route && str_ends(p->template, "/*");
+}
+
+/* Matches a path with an empty segment, which only the "*" of a route can take. */
+static const struct contract_path *match_empty_segment(
+	const struct route_base *base, struct span path, struct fall *fall)
+{
+	const struct contract_api *api = base->api;
+
+	if (!api->allows_encoded_slashes || api->merges_slashes || api_shows_paths(api))
+		return NULL;
+	const struct contract_path *found = match(base->paths, path, fall);
+
+	return path_is_wildcard_route(found) ? found : NULL;
+}
+
 static const char *sent_skip(const char *sent, size_t n_decoded)
 {
 	for (; n_decoded > 0; n_decoded--)
@@ -165,8 +183,12 @@ static void route_search(const struct route_table *table, const struct target *t
 	ret->rest = rest.n > 0 ? rest : (struct span){ "/", 1 };
 	if (rest.n > 0 && rest.at[rest.n - 1] == '/')
 		rest.n--;
-	if (!has_empty_segment(rest))
+	if (has_empty_segment(rest)) {
+		ret->path = match_empty_segment(base, rest, fall);
+		ret->has_empty_segment = ret->path != NULL;
+	} else {
 		ret->path = match(base->paths, rest, fall);
+	}
 	if (ret->path && ret->path->spanning)
 		ret->n_surplus =
 			segments_count(rest) - segments_count(span_of(ret->path->template));

@@ -10,7 +10,8 @@
  *   matching and forwarded as sent
  * - 414: longer than the contract allows
  *
- * An API may allow "%2f" in parameters. It is forwarded as sent, and separates dot segments.
+ * An API may allow "%2f" and "%3b" in parameters, and also ";", "//" and "%5c" in the rest that the
+ * "*" of a route matches. reading.h decides on these. Each kind of slash separates dot segments.
  *
  * The longest base path wins; below it a literal segment goes before "{x}.json", that before
  * "{x}", that before a parameter that takes several segments, that before "*". "*" matches any
@@ -40,11 +41,22 @@ struct route {
 	const struct contract_api *api;	  /* NULL: no document has this base path */
 	const struct contract_path *path; /* NULL: the document has no such path */
 	struct span rest;		  /* decoded path below the base path, "/" at least */
-	const char *sent;    /* rest as it was sent; NULL: only its decoded form counts */
-	size_t n_surplus;    /* segments that the spanning one takes besides its first */
-	bool is_base_path;   /* nothing followed it, not even a slash */
-	bool may_have_rival; /* false: route_has_rival need not be asked */
+	const char *sent;	/* rest as it was sent; NULL: only its decoded form counts */
+	size_t n_surplus;	/* segments that the spanning one takes besides its first */
+	bool is_base_path;	/* nothing followed it, not even a slash */
+	bool may_have_rival;	/* false: route_has_rival need not be asked */
+	bool has_empty_segment; /* in the rest that the "*" of `path` matches */
 };
+
+/* Returns whether the path belongs to a route, and ends with "*". */
+bool path_is_wildcard_route(const struct contract_path *p);
+
+/* Returns whether an authorization service or a request hook gets the API's paths. Either may read
+ * ";", "//" and "%5c" differently from the backend. */
+static inline bool api_shows_paths(const struct contract_api *api)
+{
+	return api->authorization || api->hooks.request;
+}
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
 
@@ -88,6 +100,12 @@ struct route_capture route_capture(
 /* A rival matches the path without regard to case, and goes before the route. `lower` is a whole
  * path in lower case, without a last slash. The route has an API. Without a path, it goes last. */
 bool route_has_rival(const struct route_table *table, const struct route *route, struct span lower,
+	bool (*accepts)(const void *arg, const struct route *rival), const void *arg);
+
+/* Works like route_has_rival for a result of target_cut, whose last segment may be empty or
+ * incomplete. With `includes_below`, the paths below it count, too. */
+bool route_has_rival_at_cut(const struct route_table *table, const struct route *route,
+	struct span lower, bool includes_below,
 	bool (*accepts)(const void *arg, const struct route *rival), const void *arg);
 
 /* What stands behind the path of a backend's target: rest, encoded anew, and query. Reserved

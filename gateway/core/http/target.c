@@ -12,7 +12,7 @@ static const char *refused(unsigned char c, bool encoded)
 {
 	if (c < 0x20 || c == 0x7f || (c == ' ' && !encoded))
 		return "control character in the path";
-	if (c == '\\')
+	if (c == '\\' && !encoded)
 		return "backslash in the path";
 	return c == '#' && !encoded ? "fragment in the path" : NULL;
 }
@@ -56,6 +56,7 @@ static const char *decode(struct arena *a, struct target *t)
 			t->has_encoded_slash = true;
 		}
 		t->has_encoded_semicolon |= encoded && c == ';';
+		t->has_encoded_backslash |= c == '\\';
 		out[n++] = (char)c;
 	}
 	t->path = (struct span){ out, n };
@@ -64,14 +65,26 @@ static const char *decode(struct arena *a, struct target *t)
 
 struct span target_with_slashes(struct arena *a, const struct target *t)
 {
+	static const char slashes[] = { ROUTE_ENCODED_SLASH, '\\', '\0' };
 	char *path;
 
-	if (!t->has_encoded_slash)
+	if (!t->has_encoded_slash && !t->has_encoded_backslash)
 		return t->path;
 	path = arena_dupn(a, t->path.at, t->path.n);
-	for (char *c = path; (c = strchr(c, ROUTE_ENCODED_SLASH));)
+	for (char *c = path; (c = strpbrk(c, slashes));)
 		*c = '/';
 	return (struct span){ path, t->path.n };
+}
+
+struct span target_cut(const struct target *t)
+{
+	const char *path = t->path.at;
+
+	for (size_t n = 1; n < t->path.n; n++)
+		if (path[n] == ';' || path[n] == '\\' || path[n] == ROUTE_ENCODED_SLASH ||
+			(path[n] == '/' && path[n - 1] == '/'))
+			return (struct span){ path, n };
+	return t->path;
 }
 
 /* Returns whether a segment is "." or "..". Servlet containers ignore everything after a ";". */

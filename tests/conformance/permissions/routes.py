@@ -61,7 +61,7 @@ def a_star_in_a_backend_path_stands_for_the_rest(world, _, is_member):
         assert [target(gateway, f"/a/{prefix}{rest}") for prefix in ("plain", "v", "t/7", "url")] == [
             prefix + rest for prefix in ("/plain", "/v1", "/x/7/y", "/app")]
         assert target(gateway, "/a/cut" + rest) == "/" + rest.removeprefix("/")
-    expect(gateway, {"GET /a/cut/../v": 400, "GET /a/cut/..%2Fv": 400, "GET /a/cut//x": 404, "GET /a/vx": 404, "GET /v/x": 404})
+    expect(gateway, {"GET /a/cut/../v": 400, "GET /a/cut/..%2Fv": 400, "GET /a/cut//x": 400, "GET /a/vx": 404, "GET /v/x": 404})
     return gateway
 
 
@@ -77,7 +77,7 @@ def redirects_and_cookies_get_the_prefix_of_their_route_back(world, _):
             return call(gateway, say("", f"{name}:{value}").replace("/files", prefix, 1)).headers[name]
         for prefix in ("/shop", "/alias/7"):
             rows = {f"{backend}/files/a%20b/?x=1#y": f"{prefix}/a%20b/?x=1#y", "/files": prefix, "/files/x": f"{prefix}/x", "/orders/7": "/sales/7",
-                    "/filesystem": "/filesystem", "/web/login": "/web/login", "/files//evil.test": "/files//evil.test"}
+                    "/filesystem": "/filesystem", "/web/login": "/web/login", "/files//x.test": f"{prefix}//x.test"}
             assert {sent: mapped(prefix, "Location", sent) for sent in rows} == rows
             rows = {"/files": prefix, "/files/": prefix, "/files/cart": f"{prefix}/cart", "/": "/", "/filesystem": "/filesystem"}
             assert {sent: mapped(prefix, "Set-Cookie", f"a=b; Path={sent}").removeprefix("a=b; Path=") for sent in rows} == rows

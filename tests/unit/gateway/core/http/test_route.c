@@ -18,6 +18,12 @@ static struct contract_api an_api(
 
 static const char *found(struct arena *a, const struct contract *c, const char *target)
 {
+	static const char *const characters[AMBIGUITY_LAST_SLASH + 1] = {
+		[AMBIGUITY_SEMICOLON] = "refused for ;",
+		[AMBIGUITY_BACKSLASH] = "refused for %5C",
+		[AMBIGUITY_ENCODED_SLASH] = "refused for %2F",
+		[AMBIGUITY_ENCODED_SEMICOLON] = "refused for %3B",
+	};
 	const struct route_table *table = route_table_new(a, c);
 	struct target t;
 	struct route r;
@@ -26,9 +32,10 @@ static const char *found(struct arena *a, const struct contract *c, const char *
 	if (!target_read(a, (struct span){ target, strlen(target) }, &t, &why))
 		return why;
 	route_find(table, &t, &r);
-	why = route_refusal(a, table, &r, &t, METHOD_GET);
-	if (why)
-		return why;
+	const struct path_refusal *refusal = route_refusal(a, table, &r, &t, METHOD_GET);
+
+	if (refusal)
+		return characters[refusal->ambiguity];
 	if (!r.api)
 		return "no api";
 	return r.path ? arena_printf(a, "%s%s", r.api->base_path, r.path->template) : "no path";
@@ -194,15 +201,16 @@ static void ambiguous_targets_say_why(void **state)
 		{ "", "no path" },
 		{ "*", "no path" },
 		{ "x/y", "no path" },
-		{ "/a%2Fb", "encoded slash in the path" },
-		{ "/a%5Cb", "backslash in the path" },
+		{ "/a%2Fb", "refused for %2F" },
+		{ "/a%5Cb", "refused for %5C" },
 		{ "/a\\b", "backslash in the path" },
 		{ "/a%00", "control character in the path" },
 		{ "/a\tb", "control character in the path" },
 		{ "/a b", "control character in the path" },
 		{ "/a%7f", "control character in the path" },
-		{ "/a;b", "path parameter" },
-		{ "/a%3Bb", "path parameter" },
+		{ "/a;b", "refused for ;" },
+		{ "/a%3Bb", "refused for %3B" },
+		{ "/a%5C..%5Cb", "dot segment in the path" },
 		{ "/a#b", "fragment in the path" },
 		{ "/a%", "broken percent sequence" },
 		{ "/a%f", "broken percent sequence" },
