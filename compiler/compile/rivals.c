@@ -7,6 +7,7 @@
 #include "compiler/lint/guard_table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
+#include "compiler/route/last_slash.h"
 #include "compiler/route/loss.h"
 #include "compiler/route/wider.h"
 #include "compiler/setting/backend_path.h"
@@ -146,7 +147,8 @@ static void routes_add(struct search *s, struct model *m)
 {
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		vec_foreach (struct model_operation *, op, &p->operations)
-			route_add(s, m, p, op);
+			if (!operation_adds_slash(m, op))
+				route_add(s, m, p, op);
 		vec_foreach (struct model_operation *, op, &p->hidden_operations)
 			route_add(s, m, p, op);
 		if (p->removed)
@@ -211,7 +213,8 @@ static void closed_routes_add(struct search *s, struct model *m)
 				      !closed->contract.backend_path &&
 				      !wide->contract.backend_path;
 
-		if (!operation_is_closed(closed) || operation_is_closed(wide) || is_there)
+		if (!operation_is_closed(closed) || operation_is_closed(wide) || is_there ||
+			operation_adds_slash(m, closed))
 			continue;
 		struct model_operation *op = arena_alloc(s->a, sizeof(*op));
 		struct backend_path *path = arena_alloc(s->a, sizeof(*path));

@@ -7,6 +7,7 @@
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/policy/precedence.h"
+#include "compiler/route/closed_methods.h"
 #include "compiler/route/loss.h"
 #include "compiler/route/wider.h"
 #include "gateway/core/http/route.h"
@@ -202,6 +203,7 @@ static void model_check(struct model *m)
 	}
 	wider_pairs_warn(m);
 	encoded_slashes_check(m);
+	closed_methods_note(m);
 }
 
 void routes_check(const struct vec *models)

@@ -2,17 +2,66 @@
 
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
+#include "compiler/route/last_slash.h"
 #include "compiler/route/loss.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 
-static bool guards_are_no_weaker(
+static bool operation_calls_backend(const struct model_operation *op)
+{
+	return !operation_is_closed(op) && (op->production || op->sandbox);
+}
+
+/* Returns whether the rule may be meant for the backend of `wide`, as route/prefix.h judges it. */
+static bool rule_concerns_backend(
+	const struct model *m, const struct model_rule *rule, const struct model_operation *wide)
+{
+	vec_foreach (const struct model_operation *, op, &rule->operations)
+		if (operations_share_backend(m, op, wide))
+			return true;
+	return rule->operations.n == 0;
+}
+
+/* Returns whether calls that fall from `narrow` to `wide` would escape a rule for a prefix. */
+static bool fall_escapes_rule(
+	const struct model *m, const struct model_operation *wide, const struct model_path *narrow)
+{
+	struct arena *a = m->reader.a;
+
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		if (rule->prefix && !template_covers(rule->prefix, wide->template) &&
+			templates_overlap(
+				str_lower(a, rule->prefix), template_comparable(a, narrow)) &&
+			rule_concerns_backend(m, rule, wide))
+			return true;
+	return false;
+}
+
+/* Returns whether `wide` serves pages from other backends than those that `op` guards. Only GET
+ * counts, because a front end may pass writes on to the API. */
+static bool page_is_apart(
+	const struct model *m, const struct model_operation *wide, const struct model_operation *op)
+{
+	return wide->method == METHOD_GET && operation_calls_backend(wide) &&
+	       operation_calls_backend(op) && !operations_share_backend(m, op, wide);
+}
+
+static bool call_may_fall(
 	struct model *m, const struct model_operation *wide, const struct model_path *narrow)
 {
-	vec_foreach (const struct model_operation *, op, &narrow->operations)
-		if (loss_find(&(struct guard_pair){ m, m, op, wide, NULL }))
+	bool is_weaker = false;
+
+	if (narrow->hidden && !wide->is_hidden)
+		return false;
+	vec_foreach (const struct model_operation *, op, &narrow->operations) {
+		if (!loss_find(&(struct guard_pair){ m, m, op, wide, NULL }))
+			continue;
+		if (!page_is_apart(m, wide, op))
 			return false;
-	return !narrow->hidden || wide->is_hidden;
+		is_weaker = true;
+	}
+	return !is_weaker || !fall_escapes_rule(m, wide, narrow);
 }
 
 unsigned int route_fallback_methods(
@@ -25,7 +74,7 @@ unsigned int route_fallback_methods(
 			model_path_find_operation(wide, (enum method)method);
 
 		if (op && !model_path_find_operation(narrow, (enum method)method) &&
-			guards_are_no_weaker(m, op, narrow))
+			call_may_fall(m, op, narrow))
 			methods |= method;
 	}
 	return methods;
@@ -89,7 +138,9 @@ void routes_put(struct model *m, struct contract_api *api)
 
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
-		if (p->is_route)
-			fallbacks_put(m, templates, p_i, &api->paths[p_i]);
+		if (!p->is_route)
+			continue;
+		api->paths[p_i].bare_methods = path_bare_methods(m, p);
+		fallbacks_put(m, templates, p_i, &api->paths[p_i]);
 	}
 }

@@ -6,7 +6,7 @@
 #include "compiler/openapi/model.h"
 
 /* Returns the methods (enum method) that `narrow` lacks, and that `wide` has with guards that are
- * no weaker than any of `narrow`. */
+ * no weaker than any of `narrow`. GET also counts if both have backends, and share none. */
 unsigned int route_fallback_methods(
 	struct model *m, const struct model_path *narrow, const struct model_path *wide);
 

@@ -437,7 +437,7 @@ enum path_ending {
 /* A wider route that may take the calls whose method a narrower route lacks. */
 struct contract_fallback {
 	uint32_t path;	  /* index into the API's paths */
-	uint32_t methods; /* those for which its guards are no weaker */
+	uint32_t methods; /* those that it may take */
 };
 
 /* One path template of one document, or of routes. */
@@ -455,6 +455,8 @@ struct contract_path {
 	 * and its settings. Filled by the loader. */
 	unsigned int overrides;
 	bool is_route;
+	/* The methods for which a route takes its path only without a last slash. */
+	uint32_t bare_methods;
 	struct contract_fallback *fallbacks;
 	size_t n_fallbacks;
 	/* Those of all operations, including hidden ones. Empty if one of them has none. */

@@ -175,6 +175,7 @@ static const struct row path_rows[] = {
 		REQUIRED, .form = &operation_form },
 	{ "hidden", ROW_NUMBER, ONE(hidden), RANGE(1, METHOD_OTHER - 1) },
 	{ "route", ROW_FLAG, ONE(is_route) },
+	{ "bareMethods", ROW_NUMBER, ONE(bare_methods), RANGE(1, METHOD_OTHER - 1) },
 	{ "fallbacks", ROW_OBJECT, LIST(fallbacks, n_fallbacks, CONTRACT_MAX_ROUTES), .form = &fallback_form },
 	{ "backends", ROW_TEXT, ALL(backends, MAX_ENDPOINTS) },
 	{ 0 } };

@@ -95,6 +95,9 @@ static bool route_is_stricter(
 
 	if (!ours.operation || !other->path || other->path == r->route->path)
 		return false;
+	/* A redirect that adds a slash guards nothing, because any caller can add it. */
+	if (other->path->bare_methods & r->method)
+		return false;
 	if (other->path->hidden & r->method)
 		return true;
 	if (other->path->is_route && !path_has_method(other->path, r->method))

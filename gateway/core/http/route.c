@@ -44,6 +44,7 @@ static const struct contract_path *tails_match(const struct node *node, struct s
 /* A search that skips the routes without a method. */
 struct fall {
 	enum method method;
+	bool has_last_slash;
 	const struct contract_path *skipped[CONTRACT_MAX_ROUTES];
 	size_t n_skipped;
 };
@@ -61,8 +62,11 @@ bool path_has_method(const struct contract_path *p, enum method method)
 /* Returns the path, or NULL if the search skips it. */
 static const struct contract_path *candidate(const struct contract_path *p, struct fall *fall)
 {
-	if (!fall || !p || !p->is_route || path_has_method(p, fall->method) ||
-		fall->n_skipped == ARRAY_LEN(fall->skipped))
+	if (!fall || !p || !p->is_route)
+		return p;
+	if (fall->has_last_slash && p->bare_methods & fall->method)
+		return NULL;
+	if (path_has_method(p, fall->method) || fall->n_skipped == ARRAY_LEN(fall->skipped))
 		return p;
 	fall->skipped[fall->n_skipped++] = p;
 	return NULL;
@@ -211,22 +215,38 @@ bool path_falls_to(const struct contract_path *p, const struct route *wider, enu
 	return false;
 }
 
+static bool target_has_last_slash(const struct target *t)
+{
+	return t->path.n > 0 && t->path.at[t->path.n - 1] == '/';
+}
+
+static bool fall_is_allowed(const struct fall *fall, const struct route *wider)
+{
+	for (size_t i = 0; i < fall->n_skipped; i++)
+		if (!wider->path || !path_falls_to(fall->skipped[i], wider, fall->method))
+			return false;
+	return true;
+}
+
 void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
 	struct route *route)
 {
-	if (!route->path || route->path->n_fallbacks == 0 || path_has_method(route->path, method))
+	const struct contract_path *p = route->path;
+
+	if (!p)
+		return;
+	if (!(p->bare_methods & method && target_has_last_slash(t)) &&
+		(p->n_fallbacks == 0 || path_has_method(p, method)))
 		return;
 	/* Declared this late, so that the usual call does not pay for clearing them. */
-	struct fall fall = { .method = method };
+	struct fall fall = { .method = method, .has_last_slash = target_has_last_slash(t) };
 	struct route wider;
 
 	route_search(table, t, &fall, &wider);
-	if (!wider.path)
-		return;
-	for (size_t i = 0; i < fall.n_skipped; i++)
-		if (!path_falls_to(fall.skipped[i], &wider, method))
-			return;
-	*route = wider;
+	if (fall_is_allowed(&fall, &wider))
+		*route = wider;
+	else
+		route->path = fall.skipped[0];
 }
 
 unsigned int route_methods(const struct route_table *table, const struct target *t)
@@ -239,7 +259,7 @@ unsigned int route_methods(const struct route_table *table, const struct target 
 		struct route route = first;
 
 		route_fall_through(table, t, (enum method)m, &route);
-		methods |= route.path->methods & m;
+		methods |= route.path ? route.path->methods & m : 0;
 	}
 	return methods & METHOD_GET ? methods | METHOD_HEAD : methods;
 }

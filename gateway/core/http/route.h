@@ -68,7 +68,8 @@ bool path_has_method(const struct contract_path *p, enum method method);
 bool path_falls_to(const struct contract_path *p, const struct route *wider, enum method method);
 
 /* Changes a result of route_find that is a route without this method to the next wider route that
- * has it. Changes nothing unless all routes in between allow that. */
+ * has it. Changes nothing unless all routes in between allow that. A path with a last slash also
+ * passes by the routes that redirect to it, after which route->path may be NULL. */
 void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
 	struct route *route);
 

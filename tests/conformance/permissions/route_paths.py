@@ -119,3 +119,39 @@ def the_caller_learns_the_character_and_the_log_the_route(world, _):
     pod.edit(api=stage(world, *routes, route("/account.js", "GET", **OPEN))["api"])
     expect(gateway, {"GET /account.js": 200, "GET /account.json": 400, "GET /account": 401})
     return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_page_may_stand_beside_its_guarded_post(world, _, is_member):
+    with running(Backend()) as web:
+        site = {"backends": [{"url": url(web.port)}]}
+        gateway = serve(world, route("/*", **site, **OPEN), route("/orders", "POST"), route("/cart/*", "POST"),
+                        route("/same", "POST", **site), route("/gone", "POST", respond={"status": 410}),
+                        route("/private/*", "POST", **site), route("/private/x", "POST"), is_member=is_member)
+        assert json.loads(call(gateway, "/orders").body)["port"] == web.port
+        expect(gateway, {"GET /orders": 200, "HEAD /orders": 200, "GET /cart/7;x": 200, "GET /Orders": 200,
+                         "POST /orders": 401, "PUT /orders": 405, "PUT /Orders": 400, "GET /same": 405,
+                         "GET /gone": 405, "GET /private/x": 405})
+        assert call(gateway, "/orders", method="PUT").headers["Allow"] == "GET, HEAD, POST, OPTIONS"
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_redirect_that_adds_a_slash_leaves_that_path_to_the_next_route(world, _, is_member):
+    def redirect(path, to):
+        return route(path, "GET", respond={"status": 301, "headers": {"Location": to}}, **OPEN)
+    routes = [redirect("/", "/a/"), redirect("/notes", "/a/notes/"), route("/notes/*", backendPath="/*", **OPEN),
+              redirect("/u/{name}", "/a/u/{name}/"), route("/u/{name}/*", **OPEN), redirect("/near", "near/?x=1"),
+              redirect("/form", "/a/form/"), route("/form", "POST"), redirect("/old", "/a/new/"),
+              redirect("/far", "https://other.test/a/far/"), redirect("/closed", "/a/closed/"), route("/closed/*")]
+    gateway = serve(world, route("/*", "GET", **OPEN), *routes, is_member=is_member, basePath="/a")
+    paths = {"/a": "/", "/a/notes": "/", "/a/u/ann": "/u/ann/", "/a/near": "/near/", "/a/form": "/form/"}
+    expect(gateway, {f"{method} {path}": 301 for path in paths for method in ("GET", "HEAD")})
+    assert {path: target(gateway, path + "/") for path in paths} == paths
+    expect(gateway, {"HEAD /a/notes/": 200, "POST /a/notes/": 200, "GET /a/notes/notes": 200, "GET /a/notes/;x": 200,
+                     "POST /a/form/": 401, "POST /a/near/": 405, "GET /a/old/": 301, "GET /a/far/": 301,
+                     "GET /a/closed/": 401})
+    alone = serve(world, redirect("/notes", "/notes/"))
+    expect(alone, {"GET /notes": 301, "GET /notes/": 404, "OPTIONS /notes/": 404})
+    alone.stop()
+    return gateway

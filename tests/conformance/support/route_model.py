@@ -253,12 +253,22 @@ class Model:
     def matching(self, path):
         return [route for route in self.routes if matches(route.path, path)]
 
+    def is_apart(self, narrow, page):
+        """Returns whether a GET may fall from a route to one with weaker guards, because they share no backend."""
+        def is_escaped(match):
+            ports = {route.port for route in self.routes if is_below(route.path, match)}
+            return (match.startswith("/") and extent(split(match)) & extent(narrow.path)
+                    and not is_below(page.path, match) and (not ports or page.port in ports))
+        return (narrow.port != page.port and page.forwards("GET") and all(map(narrow.forwards, narrow.methods))
+                and not any(is_escaped(rule["match"]) for rule in page.rules))
+
     def route_find(self, method, path):
         """Returns the route that takes a call, or else the status."""
         matching = self.matching(path)
         taker = next((route for route in matching if method in route.methods), None)
         skipped = [route for route in matching if not taker or rank(route.path) < rank(taker.path)]
-        needed = set().union(*(route.guards(own) for route in skipped for own in route.methods))
+        guarding = [route for route in skipped if not (method == "GET" and taker and self.is_apart(route, taker))]
+        needed = set().union(*(route.guards(own) for route in guarding for own in route.methods))
         # A call falls neither from a documented path nor to one.
         is_reached = taker and not (skipped and any(route.is_documented for route in (taker, *skipped)))
         if is_reached and ("hidden" in taker.guards(method) or needed <= taker.guards(method)):

@@ -1,0 +1,11 @@
+/* Tells the author of a route which methods it takes away from a wider route. */
+#ifndef COMPILER_ROUTE_CLOSED_METHODS_H
+#define COMPILER_ROUTE_CLOSED_METHODS_H
+
+#include "compiler/openapi/model.h"
+
+/* Adds a note for each route whose other methods get 405 although a wider route has them. The note
+ * has the route that would pass them on. */
+void closed_methods_note(struct model *m);
+
+#endif
