@@ -141,6 +141,9 @@ static bool placeholders_check(const struct setting *s, const struct answer_head
 				(int)name.n, name.at, s->op->template);
 		else
 			uses_parameter = true;
+	if (str_ends(location->value, "/*"))
+		reader_warn(s->r, "NotSupported", p,
+			"the final * is sent as written; write {*} for the rest that the path's * matches, or %%2A for a literal *");
 	return uses_parameter;
 }
 

@@ -98,6 +98,8 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: '/users/:id/*'}", "write {name} for one segment" },
 		{ "{path: '/admin/{everything}', methods: [GET]}", "a final /* for the rest of the path" },
 		{ "{path: '/admin/{catchAll}'}", "a final /* for the rest of the path" },
+		{ "{path: /a/*, respond: {status: 308, headers: {Location: /b/*}}}", "Location: the final * is sent as written; write {*}" },
+		{ "{path: /a/*, respond: {status: 308, headers: {Location: '/b/{*}?q=*'}}}" },
 		{ "{methods: [GET]}", "spec.routes[0].path: expected a path" },
 		{ "/api/*", "spec.routes[0]: string, expected a route" },
 		{ "{path: /*, methods: []}", "write a list such as [GET, POST]" },
