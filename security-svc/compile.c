@@ -190,6 +190,16 @@ static void add_credentials(struct compiler *c, const char *name, struct securit
 			"entry \"username\" has a \":\", which basic authentication does not allow");
 }
 
+bool compile_user(const struct world *w, const char *secret, struct security_policy_entry *ret)
+{
+	struct compiled out = { .policy.type = SECURITY_BASIC };
+	struct compiler c = { .arena = w->arena, .world = w, .out = &out };
+
+	str_init(&c.problems, w->arena, MAX_PROBLEMS);
+	add_credentials(&c, secret, ret);
+	return !out.reason;
+}
+
 static void add_shared_key(
 	struct compiler *c, const struct security_entry *from, struct security_policy_entry *e)
 {
@@ -213,27 +223,35 @@ static void add_shared_key(
 
 /* ---- API keys ---- */
 
-/* NULL: told. */
-static const char *derived_key(struct compiler *c)
+const char *compile_signing_key(const struct world *w)
 {
-	const struct world *w = c->world;
 	const struct json *secret = world_get(w, KIND_SECRET, w->system_ns, SECURITY_KEYS_SECRET);
-	const char *what = arena_printf(c->arena, "%s/%s", w->root_ref.ns, w->root_ref.name);
+	const char *what = arena_printf(w->arena, "%s/%s", w->root_ref.ns, w->root_ref.name);
 	unsigned char sum[SHA256_BYTES];
 	size_t n = 0;
-	const char *key = data_entry(c->arena, secret, "key", &n);
+	const char *key = data_entry(w->arena, secret, "key", &n);
 
-	if (!key || n < SHA256_BYTES) {
-		add_problem(c, secret ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND,
-			secret ? arena_printf(c->arena,
-					 "Secret \"" SECURITY_KEYS_SECRET "\" in namespace \"%s\" "
-					 "has no entry \"key\" of 32 bytes or more",
-					 w->system_ns)
-			       : operator_secret_missing(c->arena, w));
+	if (!key || n < SHA256_BYTES)
 		return NULL;
-	}
 	hmac_sha256(key, n, what, strlen(what), sum);
-	return hex(c->arena, sum, sizeof(sum));
+	return hex(w->arena, sum, sizeof(sum));
+}
+
+static void add_signing_key(struct compiler *c, struct security_policy_entry *e)
+{
+	const struct world *w = c->world;
+
+	e->key = compile_signing_key(w);
+	if (e->key)
+		return;
+	if (world_get(w, KIND_SECRET, w->system_ns, SECURITY_KEYS_SECRET))
+		add_problem(c, REASON_INVALID_SECRET,
+			arena_printf(c->arena,
+				"Secret \"" SECURITY_KEYS_SECRET "\" in namespace \"%s\" "
+				"has no entry \"key\" of 32 bytes or more",
+				w->system_ns));
+	else
+		add_problem(c, REASON_SECRET_NOT_FOUND, operator_secret_missing(c->arena, w));
 }
 
 /* ---- entries ---- */
@@ -301,7 +319,7 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 			to->jwks_url = to->uses_discovery ? e->issuer : e->jwks_url;
 	}
 	if (s->type == SECURITY_APIKEY) {
-		to->key = derived_key(c);
+		add_signing_key(c, to);
 		to->validate_allowed_apis = e->validate_allowed_apis;
 	}
 	if (s->type == SECURITY_OAUTH) {

@@ -39,4 +39,12 @@ struct compiled {
 void compile(struct arena *a, const struct world *w, const struct security *s, struct findings *f,
 	struct compiled *ret);
 
+/* Sets the name, password and scopes of *ret from a user's Secret. Returns false if that Secret is
+ * missing or invalid. */
+bool compile_user(const struct world *w, const char *secret, struct security_policy_entry *ret);
+
+/* Returns the key that signs the API keys of the world's Security, or NULL if the installation's
+ * secret is missing or invalid. */
+const char *compile_signing_key(const struct world *w);
+
 #endif

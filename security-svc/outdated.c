@@ -4,13 +4,16 @@
 
 #include "lib/api/caller/deny.h"
 #include "lib/api/security.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/map.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "security-svc/compile.h"
 #include "security-svc/shared_key.h"
 
 static bool consumer_has_key(const struct json *consumer, const struct map *hashes)
@@ -69,38 +72,86 @@ static struct json *consumers_merge(
 	return merged;
 }
 
-/* An entry whose key is withdrawn stays without it, so that the settings of APIs do not change.
- * Returns whether the policy has an entry for a shared key. */
-static bool shared_keys_update(
+/* An entry whose key is withdrawn stays without it, so that the settings of APIs do not change. */
+static void shared_keys_update(
 	const struct world *w, const struct security *s, struct security_policy *policy)
 {
-	bool has_any = false;
-
 	vec_foreach (struct security_policy_entry *, e, &policy->entries)
-		if (e->shared_key) {
+		if (e->shared_key)
 			e->key = shared_key_refresh(w, s, e->shared_key, e->key);
-			has_any = true;
-		}
-	return has_any;
 }
 
-/* Returns the live policy with the new shared keys, deny list and consumers applied, or NULL to
- * leave it unchanged. */
-static const char *policy_restrict(
-	const struct world *w, const struct json *live, const struct security *s)
+/* Returns whether the field `credentials` with this user name still means a user of the policy. If
+ * the type is misspelled, a new name could also be the gateway's login at a key manager. */
+static bool user_is_meant(
+	const struct security *s, const struct security_policy *policy, const char *name)
+{
+	if (s->type != SECURITY_UNKNOWN)
+		return s->type == policy->type;
+	vec_foreach (const struct security_policy_entry *, e, &policy->entries)
+		if (str_eq(e->username, name))
+			return true;
+	return false;
+}
+
+/* Returns an entry (struct security_policy_entry *) for each listed user whose Secret is valid. */
+static struct vec users_compile(
+	const struct world *w, const struct security *s, const struct security_policy *policy)
+{
+	struct vec users = { 0 };
+
+	vec_foreach (const struct security_entry *, e, &s->entries) {
+		struct security_policy_entry *user = arena_alloc(w->arena, sizeof(*user));
+
+		if (e->credentials && compile_user(w, e->credentials, user) &&
+			user_is_meant(s, policy, user->username))
+			vec_add(w->arena, &users, user);
+	}
+	return users;
+}
+
+/* Replaces the users who may request API keys, and the key that signs those. Each entry also has a
+ * rule for accepting keys, which stays. A user beyond the last entry gets a copy of the first. */
+static void key_users_update(
+	const struct world *w, const struct security *s, struct security_policy *policy)
+{
+	static const struct security_policy_entry nobody = { 0 };
+	const struct vec users = users_compile(w, s, policy);
+	const char *key = compile_signing_key(w);
+	struct vec *entries = &policy->entries;
+
+	while (entries->n > 0 && entries->n < users.n) {
+		struct security_policy_entry *copy = arena_alloc(w->arena, sizeof(*copy));
+
+		*copy = *(struct security_policy_entry *)entries->at[0];
+		vec_add(w->arena, entries, copy);
+	}
+	for (size_t i = 0; i < entries->n; i++) {
+		const struct security_policy_entry *user = i < users.n ? users.at[i] : &nobody;
+		struct security_policy_entry *e = entries->at[i];
+
+		e->username = user->username;
+		e->password = user->password;
+		e->scopes = user->scopes;
+		if (key)
+			e->key = key;
+	}
+}
+
+const char *outdated_policy(const struct world *w, const struct security *s, struct span last)
 {
 	struct arena *a = w->arena;
-	size_t n = 0;
-	const char *text = data_entry(a, live, SECURITY_POLICY_KEY, &n);
 	struct security_policy policy;
 	struct err ignored;
 
-	if (!text || !security_policy_read(a, text, n, &policy, &ignored))
+	if (!last.at || !security_policy_read(a, last.at, last.n, &policy, &ignored))
 		return NULL;
-	const bool has_shared_keys = shared_keys_update(w, s, &policy);
-
-	if (!has_shared_keys && !s->deny && !s->consumers.valid && !policy.consumers)
-		return NULL;
+	if (policy.type == SECURITY_JWT)
+		shared_keys_update(w, s, &policy);
+	else if (policy.type == SECURITY_BASIC)
+		policy.entries = users_compile(w, s, &policy);
+	else if (policy.type == SECURITY_APIKEY)
+		key_users_update(w, s, &policy);
 	policy.deny = deny_union(a, policy.deny, s->deny);
 	/* Entries that were removed give way, because gateways could not load a longer list. */
 	if (s->deny && strlen(json_text(a, policy.deny)) > DENY_MAX_BYTES + DENY_RESERVE_BYTES)
@@ -118,12 +169,14 @@ void outdated_secret_apply(struct plan *p, const struct security *s)
 	const struct json *live = world_get(p->world, KIND_SECRET, root->ns, name);
 	struct json *data;
 	const char *text;
+	struct span last = { 0 };
 	struct child recorded;
 
 	if (!live || !world_child(p->world, KIND_SECRET, name, &recorded))
 		return;
 	data = json_dup(p->arena, json_get(live, "data"));
-	text = policy_restrict(p->world, live, s);
+	last.at = data_entry(p->arena, live, SECURITY_POLICY_KEY, &last.n);
+	text = outdated_policy(p->world, s, last);
 	if (text)
 		json_set_str(p->arena, data, SECURITY_POLICY_KEY,
 			base64_encode(p->arena, text, strlen(text)));
