@@ -20,6 +20,7 @@
 #include "cli/gateway-local/edit.h"
 #include "cli/gateway-local/listeners.h"
 #include "cli/gateway-local/process.h"
+#include "cli/gateway-local/revoke.h"
 #include "cli/gateway-local/source.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/load.h"
@@ -206,10 +207,12 @@ static int source_serve(struct local *l, const char *dir)
 	return gateway_start(l, dir, c, env);
 }
 
-/* Serves the source if it is valid. Returns an exit status. */
+/* Serves the source if it is valid, and otherwise applies only its revocations. Returns an exit
+ * status. */
 static int roll_out(struct local *l)
 {
 	const char *dir = mkdtemp(arena_printf(l->arena, "%s/XXXXXX", l->dir));
+	struct err err;
 	int status;
 
 	if (!dir) {
@@ -219,6 +222,8 @@ static int roll_out(struct local *l)
 	status = source_serve(l, dir);
 	if (status != 0) {
 		folder_remove(dir);
+		if (l->current && !revocations_apply(&l->source, l->current->dir, &err))
+			(void)fail(&err);
 		(void)fprintf(stderr, "gateway: %s\n",
 			l->current ? "the edit is not applied; the last valid state is served"
 			: l->watch ? "not started; waiting for an edit"
@@ -347,7 +352,7 @@ int main(int argc, char **argv)
 {
 	static const int numbers[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGCHLD };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct local l = { .arena = a };
+	struct local l = { .arena = a, .source.arena = a };
 	sigset_t signals;
 	struct err err;
 	int status;

@@ -93,7 +93,7 @@ static int fail(const struct err *err)
 	return EXIT_FAILURE;
 }
 
-static int manifests_compile(struct arena *a, const struct source *s, const struct vec *manifests,
+static int manifests_compile(struct arena *a, struct source *s, const struct vec *manifests,
 	const char *dir, struct json *env)
 {
 	const struct manifest *api;
@@ -121,10 +121,11 @@ static int manifests_compile(struct arena *a, const struct source *s, const stru
 	if (!file_write(a, arena_printf(a, "%s/contract.json", dir), text, strlen(text), &err) ||
 		!pod_unpack(&c, cluster_ref(api->object).ns, &preview.pod, dir, env, &err))
 		return fail(&err);
+	s->ns = arena_dup(s->arena, ref_of(api->object).ns);
 	return EXIT_SUCCESS;
 }
 
-int source_compile(struct arena *a, const struct source *s, const char *dir, struct json *env)
+int source_compile(struct arena *a, struct source *s, const char *dir, struct json *env)
 {
 	struct toolkit_diagnostics diagnostics = { 0 };
 	struct vec manifests = { 0 }, paths = { 0 };

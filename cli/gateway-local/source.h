@@ -11,8 +11,10 @@ struct arena;
 struct json;
 
 struct source {
+	struct arena *arena; /* owns ns */
 	const char *path;    /* a folder or one file */
 	const char *api;     /* the API to serve; may be NULL if there is only one */
+	const char *ns;	     /* of the API that was last compiled; NULL if it names none */
 	const char *toolkit; /* the path of the program */
 	const char
 		*key_seed; /* Signs API keys, unless the manifests contain the Secret for that. */
@@ -23,6 +25,6 @@ const char *source_version(struct arena *a, const struct source *s);
 
 /* Writes contract.json and the mounted files to dir, and the gateway's variables to the object env.
  * Prints errors and warnings, and returns an exit status. */
-int source_compile(struct arena *a, const struct source *s, const char *dir, struct json *env);
+int source_compile(struct arena *a, struct source *s, const char *dir, struct json *env);
 
 #endif

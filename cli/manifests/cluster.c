@@ -9,6 +9,7 @@
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/reconcile.h"
+#include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -19,9 +20,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "ratelimit-svc/ratelimit.h"
+#include "security-svc/outdated.h"
 #include "security-svc/security.h"
-
-#define DEFAULT_NAMESPACE "default"
 
 /* The services whose output api-svc reads. */
 static const struct service {
@@ -195,7 +195,7 @@ struct ref cluster_ref(const struct json *manifest)
 {
 	const struct ref ref = ref_of(manifest);
 
-	return (struct ref){ ref.kind, ref.ns ? ref.ns : DEFAULT_NAMESPACE, ref.name };
+	return (struct ref){ ref.kind, ref.ns ? ref.ns : CLUSTER_DEFAULT_NAMESPACE, ref.name };
 }
 
 static void manifest_apply(struct cluster *c, const struct json *manifest, const char *ns)
@@ -218,7 +218,7 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 		json_remove(spec, "exceptNamespaces");
 		manifest = copy;
 	}
-	cluster_apply(c, manifest, ns ? ns : DEFAULT_NAMESPACE);
+	cluster_apply(c, manifest, ns ? ns : CLUSTER_DEFAULT_NAMESPACE);
 }
 
 struct cluster cluster_of_manifests(
@@ -234,7 +234,8 @@ struct cluster cluster_of_manifests(
 		c.system_ns);
 	vec_foreach (const struct manifest *, m, manifests) {
 		const struct ref ref = ref_of(m->object);
-		const bool is_in_namespace = !ref.ns || str_eq(ref.ns, ns ? ns : DEFAULT_NAMESPACE);
+		const bool is_in_namespace =
+			!ref.ns || str_eq(ref.ns, ns ? ns : CLUSTER_DEFAULT_NAMESPACE);
 		const bool is_reconciled = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
 					   ref.kind == KIND_RATE_LIMITING;
 
@@ -248,6 +249,19 @@ struct cluster cluster_of_manifests(
 	for (size_t i = 0; i < ARRAY_LEN(services); i++)
 		service_run(&c, &services[i]);
 	return c;
+}
+
+const char *cluster_outdated_policy(const struct cluster *c, struct ref security, struct span last)
+{
+	const struct world *w = plan_begin(c, security, security_needs)->world;
+	struct findings ignored;
+	struct security s;
+
+	if (!w->root)
+		return NULL;
+	findings_init(&ignored, c->arena);
+	security_decode(c->arena, w->root, &s, &ignored);
+	return outdated_policy(w, &s, last);
 }
 
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)

@@ -5,7 +5,10 @@
 
 #include "cli/manifests/manifest.h"
 #include "lib/api/object.h"
+#include "lib/base/span.h"
 #include "lib/base/vec.h"
+
+#define CLUSTER_DEFAULT_NAMESPACE "default"
 
 struct arena;
 struct inputs;
@@ -34,6 +37,10 @@ struct ref cluster_ref(const struct json *manifest);
 
 /* Returns the object, or NULL if it does not exist. */
 const struct json *cluster_get(const struct cluster *c, struct ref ref);
+
+/* Returns the policy that security-svc would make of `last` while the Security is not Ready.
+ * Returns NULL if the Security does not exist, or if `last` is no policy. */
+const char *cluster_outdated_policy(const struct cluster *c, struct ref security, struct span last);
 
 /* Reads the API's inputs as api-svc does. */
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret);

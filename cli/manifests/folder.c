@@ -68,6 +68,21 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 		vec_add(a, manifests, api);
 }
 
+struct vec manifests_read_valid(struct arena *a, const char *path)
+{
+	const struct vec below = paths_list(a, path);
+	struct vec manifests = { 0 };
+
+	vec_foreach (const char *, name, &below) {
+		struct toolkit_document file = { 0 };
+		struct err ignored;
+
+		if (document_file_read(a, name, &file, &ignored))
+			(void)manifests_add(a, &file, &manifests);
+	}
+	return manifests;
+}
+
 bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manifests,
 	struct toolkit_diagnostics *ret, struct err *err)
 {

@@ -9,4 +9,8 @@
 bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manifests,
 	struct toolkit_diagnostics *ret, struct err *err) MUST_CHECK;
 
+/* Returns the manifests (struct manifest *) of a folder or file, without those of the files that
+ * cannot be read or parsed. */
+struct vec manifests_read_valid(struct arena *a, const char *path);
+
 #endif

@@ -208,8 +208,7 @@ def a_laptop_keeps_the_last_valid_state(world, _):
     edits = [("api.yaml", API + "  mode: [", "api.yaml: line"),
              ("securities.yaml", SECURITIES + "  x: [", "securities.yaml: line"),
              ("openapi.json", document()[:-9], "openapi.json: line"),
-             ("securities.yaml", SECURITIES.replace("hour", "fortnight"), "fortnight"),
-             ("securities.yaml", SECURITIES.replace("{name: alice}", "{name: bob}"), 'Secret "alice"')]
+             ("securities.yaml", SECURITIES.replace("hour", "fortnight"), "fortnight")]
     for n, (name, text, message) in enumerate(edits, 1):
         valid = (folder / name).read_text()
         save(folder / name, text)
@@ -218,6 +217,33 @@ def a_laptop_keeps_the_last_valid_state(world, _):
         assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, ALICE)] == [401, 200]
         save(folder / name, valid)
         printed(gateway, "gateway: serving", n + 1)
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@pytest.mark.story
+def a_laptop_takes_access_away_beside_a_mistake(world, _):
+    folder = manifests(world, "revoking")
+    gateway = serve(world, folder, "--watch")
+    fresh = {"Authorization": basic("alice", "fresh")}
+    changed = SECURITIES.replace("wonderland", "fresh")
+    users = "type: basic, securityConfig: [{credentials: alice}"
+    # Each edit has the statuses of the old and of the new password.
+    edits = [(SECURITIES.replace("{name: alice}", "{name: bob}"), API, [401, 401]),
+             (changed.replace(users, users + ", {credentials: missing}"), API, [401, 200]),
+             (changed, API + "  mode: [", [401, 200]),
+             (SECURITIES.replace("type: basic", "deny: [{claim: sub, values: [alice]}], type: basic"),
+              API + "  unknown: 1", [403, 401])]
+
+    def statuses():
+        return [get(gateway, "/orders/users", headers=headers)[0] for headers in (ALICE, fresh)]
+
+    for securities, api, expected in edits:
+        save(folder / "api.yaml", api)
+        save(folder / "securities.yaml", securities)
+        wait(f"the statuses {expected}", lambda expected=expected: statuses() == expected)
+        save(folder / "api.yaml", API)
+        save(folder / "securities.yaml", SECURITIES)
+        wait("the first password", lambda: statuses() == [200, 401])
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
