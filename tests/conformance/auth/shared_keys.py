@@ -103,6 +103,39 @@ def a_shared_key_accepts_only_its_own_tokens(world, _):
 
 
 @pytest.mark.story
+def a_shared_key_accepts_the_names_of_algorithms_that_dotnet_writes(world, _):
+    def token(name, digest):
+        header = {"alg": f"http://www.w3.org/2001/04/xmldsig-more#{name}", "typ": "JWT"}
+        text = ".".join(base64url(json.dumps(part).encode()) for part in (header, {"sub": "ann"}))
+        return {"Authorization": f"Bearer {text}.{base64url(hmac.digest(NEW.encode(), text.encode(), digest))}"}
+
+    shop = Shop(world, {"login": entry("NEW")})
+    for digest in ("sha256", "sha384", "sha512"):
+        assert shop.status("/orders", token(f"hmac-{digest}", digest)) == 200, digest
+    assert shop.reason("/orders", token("hmac-sha512", "sha256")) == "signature"
+    assert shop.reason("/orders", token("hmac-md5", "md5")) == "algorithm"
+    assert shop.reason("/orders", token("rsa-sha256", "sha256")) == "algorithm"
+    shop.stop()
+
+
+@pytest.mark.story
+def a_laptop_withdraws_a_shared_key_beside_a_mistake(world, _):
+    shop = Shop(world, {"login": {"securityConfig": [entry("NEW"), entry("OLD")]}})
+
+    def accepted():
+        return [key for key in (NEW, OLD, STAFF) if shop.status("/orders", signed(key)) == 200]
+
+    assert accepted() == [NEW, OLD]
+    del shop.keys["OLD"]
+    shop.write()
+    wait("the end of the deleted key", lambda: accepted() == [NEW])
+    shop.keys["NEW"], shop.spec["basePath"] = STAFF, "no path"
+    shop.write()
+    wait("the end of the replaced key", lambda: accepted() == [STAFF])
+    shop.stop()
+
+
+@pytest.mark.story
 def a_public_key_is_no_shared_key_beside_one(world, _):
     pem = world.tokens.pem
     certificate = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "public"}, "stringData": {"key.pem": pem}}

@@ -9,13 +9,16 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 
+#define XML_SIGNATURE "http://www.w3.org/2001/04/xmldsig-more#"
+
 static const struct {
 	const char *name;
+	const char *xml_name; /* of RFC 4051, which .NET writes into "alg" */
 	const char *hash;
 } algorithms[MAC_ALGS] = {
-	[MAC_HS256] = { "HS256", "SHA256" },
-	[MAC_HS384] = { "HS384", "SHA384" },
-	[MAC_HS512] = { "HS512", "SHA512" },
+	[MAC_HS256] = { "HS256", XML_SIGNATURE "hmac-sha256", "SHA256" },
+	[MAC_HS384] = { "HS384", XML_SIGNATURE "hmac-sha384", "SHA384" },
+	[MAC_HS512] = { "HS512", XML_SIGNATURE "hmac-sha512", "SHA512" },
 };
 
 struct shared_key {
@@ -28,7 +31,7 @@ struct shared_key {
 enum mac_alg mac_alg_parse(const char *name)
 {
 	for (enum mac_alg alg = MAC_HS256; alg < MAC_ALGS; alg++)
-		if (str_eq(algorithms[alg].name, name))
+		if (str_eq(algorithms[alg].name, name) || str_eq(algorithms[alg].xml_name, name))
 			return alg;
 	return MAC_NONE;
 }

@@ -32,7 +32,8 @@ struct key_digest {
 
 struct shared_key; /* belongs to one thread */
 
-/* Returns MAC_NONE for any other name. Names are case-sensitive. */
+/* Accepts the names of JWS, such as "HS256", and those of XML signatures. Returns MAC_NONE for any
+ * other name. Names are case-sensitive. */
 enum mac_alg mac_alg_parse(const char *name);
 
 /* Copies the bytes. The key is released with the arena. */
