@@ -311,6 +311,18 @@ test_check_notes_a_timeout_that_outlasts_a_rollout() {
 	fails grep 'a timeout is' "$TMP/notes"
 }
 
+test_check_notes_a_shared_key_that_accepts_every_token() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated api
+	notes() { # FIELDS
+		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: login}, spec: {type: JWT, sharedKey: {secret: env, entry: KEY}, $1}}" >api/login.yaml
+		toolkit check api --strict 2>"$TMP/notes" && { grep -o 'Security login.*accepts every token' "$TMP/notes" || true; }
+	}
+	expect 'Security login, spec.sharedKey: accepts every token' notes 'issuer: shop'
+	expect '' notes 'audience: authenticated'
+	expect '' notes 'claims: {token_type: [access]}'
+}
+
 test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {
 	local program
 	cd "$(mktemp -d -p "$TMP")" || return
