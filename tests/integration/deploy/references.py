@@ -10,7 +10,11 @@ import yaml
 OURS = "wso2.com/v1alpha1"
 TARGETS = {"ConfigMap": "v1", "Secret": "v1", "Service": "v1", "Gateway": "gateway.networking.k8s.io/v1",
            "Security": OURS, "RateLimiting": OURS, "TargetEndpoint": OURS, "SharedGateway": OURS}
-REFERENCE = re.compile(rf"(?:A |The |(?:The names|Name) of the )?({'|'.join(TARGETS)})s?[ ,.](?!listener)")
+REFERENCE = re.compile(rf"(?:A |The |(?:The names?|Name) of (?:the|a) )?({'|'.join(TARGETS)})s?[ ,.](?!listener)")
+# A field whose name or description mentions a kind must be found as a reference, or be listed here.
+MENTION = re.compile("|".join([*TARGETS, "Securities", "(?i:secret|configmap)"]))
+NO_REFERENCES = {"deploy.dockerImage", "deploy.name", "parentRef.namespace", "parentRef.sectionName", "secretNamespace",
+                 "service.loadBalancerClass", "sharedKey.entry"}
 
 
 def fields_walk(schema, path, description=""):
@@ -29,9 +33,12 @@ def references_find(spec):
     fields = [(path, next(filter(None, reversed(path))), text) for path, text in fields_walk(spec, []) if "Not supported" not in text]
     matches = [REFERENCE.match(text.replace("Securities", "Security")) for _, _, text in fields]
     by_name = {name: match[1] for (_, name, _), match in zip(fields, matches, strict=True) if match and name != "name"}
-    for (path, name, _), match in zip(fields, matches, strict=True):
+    for (path, name, text), match in zip(fields, matches, strict=True):
+        field = ".".join(list(filter(None, path))[-2:])
         if match or name in by_name:
             yield path, match[1] if match else by_name[name]
+        elif MENTION.search(f"{name} {text}"):
+            assert field in NO_REFERENCES, f"{field} may be a reference: extend REFERENCE or NO_REFERENCES"
 
 
 def value_nest(path, value):
