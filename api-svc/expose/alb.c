@@ -7,7 +7,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-#define ANNOTATION_ORDER "alb.ingress.kubernetes.io/group.order"
+#define ANNOTATION_PREFIX "alb.ingress.kubernetes.io/"
+#define ANNOTATION_ORDER ANNOTATION_PREFIX "group.order"
 
 enum {
 	MAX_ORDER = 1000, /* the controller accepts -1000 to 1000 */
@@ -15,6 +16,9 @@ enum {
 
 bool alb_is_used(const struct inputs *in)
 {
+	json_foreach (annotation, in->conf.ingress.annotations)
+		if (str_starts(json_key(annotation), ANNOTATION_PREFIX))
+			return true;
 	return str_eq(in->conf.ingress.class, "alb");
 }
 

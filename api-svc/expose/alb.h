@@ -2,7 +2,8 @@
  * annotation and then by name, and the first rule that matches wins. So that the longest base path
  * wins, each Ingress has only base paths of one depth, and deeper ones come first.
  *
- * These functions have no effect for other classes than "alb". */
+ * These functions have an effect only if the class is "alb", or if the Ingresses have one of that
+ * controller's annotations, because it serves classes of any name. */
 #ifndef API_SVC_EXPOSE_ALB_H
 #define API_SVC_EXPOSE_ALB_H
 

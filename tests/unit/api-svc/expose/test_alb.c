@@ -11,7 +11,10 @@
 #define ORDER "alb.ingress.kubernetes.io/group.order"
 #define BY_FIELD "{'ingressClassName':'alb'}"
 #define BY_ANNOTATION "{'ingress.properties':'kubernetes.io/ingress.class: alb'}"
+#define BY_OTHER_ANNOTATION "'ingress.properties':'alb.ingress.kubernetes.io/group.name: apis'"
 
+static const char *const classes[] = { BY_FIELD, BY_ANNOTATION, "{" BY_OTHER_ANNOTATION "}",
+	"{'ingressClassName':'internal'," BY_OTHER_ANNOTATION "}" };
 static const char *const base_paths[] = { "", "/a", "/b", "/a/b", "/b/a", "/a/b/c", "/ab" };
 static const char *const apis[] = { "billing", "store", "store-orders", "zoo" };
 
@@ -94,7 +97,7 @@ static void the_longest_base_path_wins_among_any_apis(void **state UNUSED)
 {
 	for (unsigned int seed = 1; seed <= 8; seed++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = served_with(a, seed % 2 ? BY_FIELD : BY_ANNOTATION);
+		struct served *s = served_with(a, classes[seed % ARRAY_LEN(classes)]);
 		struct json *documents[ARRAY_LEN(apis)];
 		size_t owners[ARRAY_LEN(base_paths)];
 		unsigned int random = seed;
