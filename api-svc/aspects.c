@@ -1,6 +1,7 @@
 #include "api-svc/aspects.h"
 
 #include "api-svc/expose/backend_tls.h"
+#include "api-svc/expose/claims.h"
 #include "api-svc/expose/expose.h"
 #include "api-svc/expose/health_check.h"
 #include "api-svc/expose/member_routes.h"
@@ -146,6 +147,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = policy_update_need, .finish = policy_update_finish },
 	{ OF_API, .need = refresh_need },
 	{ OF_API, .read = member_routes_read, .need = expose_need, .check = reach_policy_check, .finish = expose_update_claims },
+	{ OF_API, .check = claims_nesting_check },
 	{ OF_API, .need = health_check_need, .apply = health_check_apply },
 	{ OF_PODS, .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ OF_API, .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },

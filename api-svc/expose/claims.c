@@ -50,19 +50,40 @@ static struct vec route_claims(struct arena *a, const struct route *r)
 	return claims;
 }
 
+/* Appends the claims for the paths above that of c, such as /shop for /shop/v1, but not for "/". */
+static void ancestors_append(struct arena *a, struct vec *claims, struct claim c)
+{
+	for (size_t n = 0, depth = 0; c.path[n] && depth < MAX_DEPTH; n++)
+		if (n > 0 && c.path[n] == '/') {
+			claim_append(a, claims,
+				(struct claim){ c.kind, c.host, arena_dupn(a, c.path, n) });
+			depth++;
+		}
+}
+
 /* Returns the claims by which another API would be in the way of this one. The claim itself comes
- * first. Under tenant isolation its ancestors follow, such as /shop for /shop/v1, but not "/". */
+ * first. Under tenant isolation its ancestors follow. */
 static struct vec contested_claims(const struct inputs *in, struct claim c)
 {
-	struct arena *a = in->arena;
 	struct vec claims = { 0 };
 
-	claim_append(a, &claims, c);
-	for (size_t n = 0; in->conf.tenant_isolation && c.path[n] && claims.n <= MAX_DEPTH; n++)
-		if (n > 0 && c.path[n] == '/')
-			claim_append(a, &claims,
-				(struct claim){ c.kind, c.host, arena_dupn(a, c.path, n) });
+	claim_append(in->arena, &claims, c);
+	if (in->conf.tenant_isolation)
+		ancestors_append(in->arena, &claims, c);
 	return claims;
+}
+
+/* Returns the claims whose holders may take the route's calls. Istio tries the VirtualServices of a
+ * host in the order of their age, and only "/" last. */
+static struct vec shadowing_claims(struct arena *a, const struct route *r)
+{
+	const struct vec claims = route_claims(a, r);
+	struct vec ancestors = { 0 };
+
+	vec_foreach (const struct claim *, c, &claims)
+		if (c->kind == KIND_VIRTUAL_SERVICE)
+			ancestors_append(a, &ancestors, *c);
+	return ancestors;
 }
 
 static bool is_held(const struct inputs *in, struct claim c)
@@ -220,6 +241,27 @@ struct check claims_conflict_check(const struct inputs *in, const struct route *
 	return CHECK_NONE;
 }
 
+struct check claims_nesting_check(const struct inputs *in)
+{
+	struct vec routes = { 0 };
+
+	routes_wanted(in, &routes);
+	vec_foreach (const struct route *, r, &routes) {
+		const struct vec ancestors = shadowing_claims(in->arena, r);
+
+		vec_foreach (const struct claim *, c, &ancestors) {
+			const struct claim_record record = claim_record_get(in->world, *c);
+
+			if (claim_record_is_in_force(in->world, &record) && !is_held(in, *c))
+				return check_failed(in->arena, COND_BASE_PATH_NESTED,
+					REASON_ORDERED_BY_AGE, PATIENCE_NONE,
+					"a base path is below %s%s of API \"%s\" of namespace \"%s\", which gets its calls if its VirtualService is older; give one of them another base path or host",
+					c->host, c->path, record.holder.name, record.holder.ns);
+		}
+	}
+	return CHECK_NONE;
+}
+
 /* Requests the record of a contested claim. Until this API holds its own, it also requests the
  * routes with that label, and then the APIs of the earlier ones. */
 static void rivals_need(const struct inputs *in, const struct route *r, struct claim own,
@@ -238,7 +280,10 @@ static void rivals_need(const struct inputs *in, const struct route *r, struct c
 void claims_need(const struct inputs *in, const struct route *r, struct needs *n)
 {
 	const struct vec claims = route_claims(in->arena, r);
+	const struct vec shadowing = shadowing_claims(in->arena, r);
 
+	vec_foreach (const struct claim *, c, &shadowing)
+		claim_record_need(in->world, *c, n);
 	vec_foreach (const struct claim *, own, &claims) {
 		const struct vec contested = contested_claims(in, *own);
 

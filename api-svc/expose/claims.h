@@ -43,4 +43,8 @@ bool claims_are_held(
 struct check claims_allowed_check(const struct inputs *in, const struct route *r);
 struct check claims_conflict_check(const struct inputs *in, const struct route *r);
 
+/* Sets the condition BasePathNested if Istio may send the API's calls to an API with a shorter base
+ * path. */
+struct check claims_nesting_check(const struct inputs *in);
+
 #endif

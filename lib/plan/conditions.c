@@ -34,6 +34,8 @@ static const struct condition_rule api[] = {
 	  .failed_status = "True", .title = "unused" },
 	{ COND_DOCUMENT_WARNINGS, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_WARNING,
 	  .failed_status = "True", .title = "warnings" },
+	{ COND_BASE_PATH_NESTED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
+	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_NO_ALERT, .failed_status = "True", .title = "nested" },
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True",
 	  .title = "insecure" },
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,

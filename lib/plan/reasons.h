@@ -22,6 +22,7 @@
 #define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
 #define COND_BACKEND_UNAVAILABLE "BackendUnavailable" /* True or absent */
+#define COND_BASE_PATH_NESTED "BasePathNested"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
 #define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
@@ -111,6 +112,7 @@
 #define REASON_ADDRESS_ASSIGNED "AddressAssigned"
 #define REASON_ADDRESS_PENDING "AddressPending"
 #define REASON_CLUSTER_INTERNAL "ClusterInternal"
+#define REASON_ORDERED_BY_AGE "OrderedByAge"
 #define REASON_BASE_PATH_CONFLICT "BasePathConflict"
 #define REASON_KIND_NOT_SERVED "KindNotServed"	   /* the CRD of the mode is not installed */
 #define REASON_GATEWAY_NOT_FOUND "GatewayNotFound" /* Istio's */

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/world.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -303,6 +304,42 @@ static void records_end_with_their_path_route_or_api(void **state UNUSED)
 	}
 }
 
+static const char *nesting_warning(struct served *s, const char *ns)
+{
+	reconcile(s, ns);
+	return json_get_str(
+		status_condition(memory_get(&s->memory, KIND_API, ns, "store"), "BasePathNested"),
+		"message");
+}
+
+static void only_istio_gets_a_warning_about_a_nested_base_path(void **state UNUSED)
+{
+	static const char *const modes[] = { "ingress", "route", "istio" };
+
+	for (size_t i = 0; i < ARRAY_LEN(modes); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = cluster_new(a);
+
+		served_configure(s, "controller-config",
+			arena_printf(
+				a, "{'operatorMode':'%s','tenantIsolation':'false'}", modes[i]));
+		api_put(s, "a", "shop");
+		api_put(s, "b", "shop/cart/items");
+		api_put(s, "c", "shopping");
+		assert_null(nesting_warning(s, "a"));
+		assert_null(nesting_warning(s, "c"));
+		const char *warning = nesting_warning(s, "b");
+
+		assert_int_equal(warning != NULL, str_eq(modes[i], "istio"));
+		assert_true(
+			!warning || strstr(warning, "/shop of API \"store\" of namespace \"a\""));
+		assert_null(nesting_warning(s, "a"));
+		(void)objects_delete(s, "a", "");
+		reconcile(s, "a");
+		assert_null(nesting_warning(s, "b"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -312,6 +349,7 @@ int main(void)
 		cmocka_unit_test(a_label_on_an_old_ingress_makes_no_claim_older),
 		cmocka_unit_test(an_upgrade_records_the_holders_of_an_earlier_release),
 		cmocka_unit_test(an_orphaned_route_keeps_its_claim),
+		cmocka_unit_test(only_istio_gets_a_warning_about_a_nested_base_path),
 		cmocka_unit_test(records_end_with_their_path_route_or_api),
 	};
 
