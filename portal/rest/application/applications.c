@@ -134,9 +134,39 @@ void rest_application_update(struct txn *t)
 	reply(t, &app, 200);
 }
 
-/* Decides whether a transfer revokes the credentials. By default, it does so if the owner is
- * suspended, because the suspension would no longer apply to the keys that this owner knows. */
-static bool transfer_revokes(struct txn *t, const struct application *app, bool *ret)
+/* Refuses a request with anything that a transfer would ignore, because its sender may believe that
+ * it revokes the credentials. */
+static bool transfer_request_check(struct txn *t)
+{
+	const struct web_request *r = t->request;
+	struct err ignored;
+	const struct json *body = json_parse(t->arena, r->body, r->body_n, &ignored);
+
+	if (r->body_n > 0 && !(json_is_object(body) && json_len(body) == 0)) {
+		fault_reply(t, 400,
+			"this request takes no body: send owner and keepCredentials in the query");
+		return false;
+	}
+	vec_foreach (const struct web_pair *, p, &r->query) {
+		if (!str_eq(p->name, "owner") && !str_eq(p->name, "keepCredentials")) {
+			fault_reply(t, 400,
+				"there is no parameter \"%.50s\": use owner and keepCredentials",
+				p->name);
+			return false;
+		}
+		if (web_count(&r->query, p->name) > 1) {
+			fault_reply(t, 400, "parameter %s is repeated: send it once", p->name);
+			return false;
+		}
+	}
+	return true;
+}
+
+/* Decides whether a transfer revokes the credentials. By default, it does so if they leave a
+ * suspended owner, because the suspension would no longer apply to the keys that this owner knows.
+ */
+static bool transfer_revokes(
+	struct txn *t, const struct application *app, const char *owner, bool *ret)
 {
 	const char *keep = web_get(&t->request->query, "keepCredentials");
 	const struct json *suspension;
@@ -155,7 +185,7 @@ static bool transfer_revokes(struct txn *t, const struct application *app, bool 
 			    KIND_CONFIG_MAP, t->portal->ns, suspension_object(t, app->owner) },
 		    &suspension))
 		return false;
-	*ret = suspension != NULL;
+	*ret = suspension && !str_eq(owner, app->owner);
 	return true;
 }
 
@@ -166,18 +196,20 @@ void rest_application_transfer(struct txn *t)
 	bool revokes = false;
 	struct json *item;
 
-	if (!application_load_owned(t, t->params[1], &app))
+	if (!application_load_owned(t, t->params[1], &app) || !transfer_request_check(t) ||
+		!transfer_revokes(t, &app, owner, &revokes))
 		return;
-	if (!str_eq(owner, app.owner)) {
-		const struct application before = app;
+	const struct application before = app;
+	const bool moves = !str_eq(owner, app.owner);
 
-		if (!transfer_revokes(t, &app, &revokes) || !application_transfer(t, &app, owner) ||
-			!blocked_owners_add(t, &before) ||
-			(revokes && !application_revoke_credentials(t, &app)))
-			return;
+	if (moves && (!application_transfer(t, &app, owner) || !blocked_owners_add(t, &before)))
+		return;
+	if (revokes && !application_revoke_credentials(t, &app))
+		return;
+	if (moves || revokes)
 		application_write(t, &app);
+	if (moves)
 		application_queue_event(t, &app, "application.transferred");
-	}
 	item = application_item(t, &app, false);
 	json_set_bool(t->arena, item, "credentialsRevoked", revokes);
 	web_reply_json(t->arena, &t->response, 200, item);

@@ -50,13 +50,39 @@ static int64_t count(struct scene *s, const char *target)
 
 static void a_transfer_refuses_an_unclear_choice_about_credentials(void **state)
 {
+	static const char *const queries[] = { "group:shop&keepCredentials=no",
+		"group:shop&keep_credentials=false", "group:shop&owner=ann",
+		"group:shop&keepCredentials=true&keepCredentials=false", "ann&keepCredentials=no" };
+	struct scene *s = *state;
+
+	as_member(s, "ann", "shop");
+	const char *id = create(s, "{'name':'till'}");
+	const char *path =
+		arena_printf(s->a, ADMIN "/applications/%s/change-owner?owner=group:shop", id);
+
+	for (size_t i = 0; i < ARRAY_LEN(queries); i++)
+		assert_int_equal(transfer(s, id, queries[i]).status, 400);
+	assert_int_equal(ask(s, "POST", path, "{'keepCredentials':false}").status, 400);
+	assert_string_equal(text_of(below(s, "GET", id, "", NULL).json, "owner"), "ann");
+	assert_int_equal(ask(s, "POST", path, "{}").status, 200);
+}
+
+static void a_transfer_to_the_same_owner_revokes_on_request(void **state)
+{
 	struct scene *s = *state;
 
 	as_member(s, "ann", "shop");
 	const char *id = create(s, "{'name':'till'}");
 
-	assert_int_equal(transfer(s, id, "group:shop&keepCredentials=no").status, 400);
-	assert_string_equal(text_of(below(s, "GET", id, "", NULL).json, "owner"), "ann");
+	subscribe(s, id, put_running(s, "Shop", "v1", ""));
+	assert_int_equal(below(s, "POST", id, "/api-keys/PRODUCTION/generate", "{}").status, 200);
+	const char *before = ask(s, "GET", "/gateway/live", NULL).text;
+
+	assert_false(json_get_bool(transfer(s, id, "ann").json, "credentialsRevoked", true));
+	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text, before);
+	assert_true(json_get_bool(
+		transfer(s, id, "ann&keepCredentials=false").json, "credentialsRevoked", false));
+	assert_string_not_equal(ask(s, "GET", "/gateway/live", NULL).text, before);
 }
 
 static void members_share_an_application_and_its_creator_can_leave(void **state)
@@ -284,6 +310,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(a_transfer_refuses_an_unclear_choice_about_credentials),
+		SCENE_TEST(a_transfer_to_the_same_owner_revokes_on_request),
 		SCENE_TEST(members_share_an_application_and_its_creator_can_leave),
 		SCENE_TEST(a_name_alone_finds_only_the_callers_own),
 		SCENE_TEST(no_user_name_stands_for_a_group),
