@@ -156,6 +156,7 @@ static void document_add(
 	e->names = d->names;
 	e->accepted_names = identity_accepted_names(g->arena, d);
 	e->former_context = d->former_context;
+	e->former_terms = d->former_terms;
 	e->record = map_get(&g->state_records, span_of(d->id));
 	map_set(g->arena, &g->documents, span_of(d->id), e);
 	vec_add(g->arena, &g->catalog->documents, e);

@@ -71,10 +71,11 @@ struct entry {
 	/* "<namespace>/<API>", even while that API is absent. It is NULL for an import that has not
 	 * joined an API. */
 	const char *gateway;
-	bool is_removed;	    /* the API no longer has this document */
-	struct vec names;	    /* document_identity.names */
-	struct vec accepted_names;  /* identity_accepted_names */
-	const char *former_context; /* the base path before the last move, or NULL */
+	bool is_removed;		 /* the API no longer has this document */
+	struct vec names;		 /* document_identity.names */
+	struct vec accepted_names;	 /* identity_accepted_names */
+	const char *former_context;	 /* the base path before the last move, or NULL */
+	const struct json *former_terms; /* document_identity.former_terms */
 	enum join join;
 	bool is_join_stored;	    /* CATALOG_JOIN agrees with `join` */
 	const struct entry *record; /* the import or state record by itself, or NULL */

@@ -61,19 +61,24 @@ static struct json *former_names_encode(struct arena *a, const struct vec *names
 	return list;
 }
 
+static const struct json *data_parse(struct arena *a, const struct json *data, const char *key)
+{
+	const char *text = json_get_str(data, key);
+	struct err ignored;
+
+	return text ? json_parse(a, text, strlen(text), &ignored) : NULL;
+}
+
 void identity_decode(struct arena *a, const struct json *config_map, struct api_identity *ret)
 {
 	const struct json *data = json_get(config_map, "data");
-	const char *text = json_get_str(data, "documents");
-	const char *declared = json_get_str(data, "declared");
-	struct err ignored;
-	const struct json *list = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
+	const struct json *list = data_parse(a, data, "documents");
 
 	*ret = (struct api_identity){ .gateway = json_get_str(data, "api"),
 		.uid = json_get_str(data, "uid"),
-		.stored = text };
-	if (declared)
-		ret->declared = json_parse(a, declared, strlen(declared), &ignored);
+		.stored = json_get_str(data, "documents"),
+		.declared = data_parse(a, data, "declared"),
+		.approval_plans = data_parse(a, data, "approvalPlans") };
 	(void)clock_parse(json_get_str(data, "absentSince"), &ret->absent_s);
 	json_foreach (item, list) {
 		struct document_identity *d = arena_alloc(a, sizeof(*d));
@@ -85,7 +90,8 @@ void identity_decode(struct arena *a, const struct json *config_map, struct api_
 			.is_removed = json_get_bool(item, "removed", false),
 			.names = json_texts(a, json_get(item, "names")),
 			.former_names = former_names_decode(a, json_get(item, "formerNames")),
-			.former_context = json_get_str(item, "formerContext") };
+			.former_context = json_get_str(item, "formerContext"),
+			.former_terms = json_get(item, "formerTerms") };
 		if (d->id && d->context && d->title && d->version)
 			vec_add(a, &ret->documents, d);
 	}
@@ -101,21 +107,22 @@ static const char *documents_text(struct arena *a, const struct api_identity *ap
 		json_add(list,
 			json_prune(json_format(scratch,
 				"{'id':%s,'context':%s,'title':%s,'version':%s,'removed':%b,'names':%j,"
-				"'formerNames':%j,'formerContext':%s}",
+				"'formerNames':%j,'formerContext':%s,'formerTerms':%j}",
 				d->id, d->context, d->title, d->version, d->is_removed,
 				json_of_texts(scratch, &d->names),
-				former_names_encode(scratch, &d->former_names),
-				d->former_context)));
+				former_names_encode(scratch, &d->former_names), d->former_context,
+				d->is_removed ? d->former_terms : NULL)));
 	return json_text(a, list);
 }
 
 struct json *identity_encode(struct arena *a, const struct api_identity *api)
 {
-	return json_prune(
-		json_format(a, "{'api':%s,'uid':%s,'documents':%s,'declared':%s,'absentSince':%s}",
-			api->gateway, api->uid, documents_text(a, api),
-			api->declared ? json_text(a, api->declared) : NULL,
-			api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
+	return json_prune(json_format(a,
+		"{'api':%s,'uid':%s,'documents':%s,'declared':%s,'approvalPlans':%s,'absentSince':%s}",
+		api->gateway, api->uid, documents_text(a, api),
+		api->declared ? json_text(a, api->declared) : NULL,
+		api->approval_plans ? json_text(a, api->approval_plans) : NULL,
+		api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
 }
 
 /* ---- complete sets of documents ---- */
@@ -389,23 +396,55 @@ static void documents_update(struct arena *a, struct api_identity *api)
 	api->documents = kept;
 }
 
+static struct json *approval_plans_list(struct arena *a, const struct entry *e)
+{
+	struct json *names = json_array(a);
+
+	json_foreach (plan, e->plans)
+		if (json_get_bool(plan, "approval", false))
+			json_add_str(a, names, json_get_str(plan, "name"));
+	return names;
+}
+
+/* Gives the documents of a deleted API its terms, from `stored`. A restore also gives an API a new
+ * uid, so the uid alone counts as a deletion only if the settings have changed. */
+static void former_terms_set(
+	struct arena *a, struct api_identity *api, const struct api_identity *stored)
+{
+	const struct json *plans =
+		stored->approval_plans ? stored->approval_plans : api->approval_plans;
+	const struct json *declared = stored->declared ? stored->declared : api->declared;
+	const bool is_unchanged =
+		json_equal(declared, api->declared) && json_equal(plans, api->approval_plans);
+
+	if (!api_is_recreated(api) || (api->absent_s == 0 && is_unchanged))
+		return;
+	vec_foreach (struct document_identity *, d, &api->documents)
+		if (!d->former_terms)
+			d->former_terms = json_format(a, "{'approval':%b,'plans':%j}",
+				json_get_bool(declared, "approval", false), plans);
+}
+
 void identity_match(struct arena *a, struct api_identity *api, const struct map *taken_ids)
 {
-	const struct json *stored_declaration = api->declared;
+	const struct api_identity stored = *api;
 	struct vec entries = { 0 };
 
 	if (api->is_unreadable || api->running.n == 0)
 		return;
 	api->declared = entry_declaration(a, first_document(api));
+	api->approval_plans = approval_plans_list(a, first_document(api));
 	api->edited = first_document(api)->edited;
 	if (complete_set_find(a, api, &entries)) {
+		former_terms_set(a, api, &stored);
 		complete_set_match(api, &entries);
 		documents_add(a, api, &entries, taken_ids);
 		documents_update(a, api);
 		api->has_changed = api->absent_s > 0 ||
 				   !str_eq(api->uid, first_document(api)->api_uid) ||
 				   !str_eq(api->stored, documents_text(a, api)) ||
-				   !json_equal(stored_declaration, api->declared);
+				   !json_equal(stored.declared, api->declared) ||
+				   !json_equal(stored.approval_plans, api->approval_plans);
 		api->absent_s = 0;
 		api->uid = first_document(api)->api_uid;
 	} else if (api->stored) {

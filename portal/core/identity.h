@@ -48,6 +48,9 @@ struct document_identity {
 	 */
 	struct vec former_names;
 	const char *former_context; /* pods serve it until a rollout ends; may be NULL */
+	/* {approval, plans}: whether the API required approval when it was deleted, and its plans
+	 * that did. It is NULL unless the subscribers await a review (identity/returning.h). */
+	const struct json *former_terms;
 
 	/* identity_match sets these members. */
 	struct entry *running; /* NULL while no PortalAPI describes the document */
@@ -66,6 +69,8 @@ struct api_identity {
 
 	/* The API's last entry_declaration, or NULL. It applies to the absent documents. */
 	const struct json *declared;
+	/* The names of the API's plans that require approval, or NULL if they are unknown. */
+	const struct json *approval_plans;
 	const struct json *edited; /* entry.edited while the API runs; it is not stored */
 };
 

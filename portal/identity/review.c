@@ -20,9 +20,7 @@ enum {
 	MAX_APPLICATIONS = 16, /* in one transaction */
 };
 
-/* Describes an application's owner as far as the portal knows them without a session. Imports have
- * no plans for customers, so the owner is a subscriber. */
-static struct caller owner_as_caller(struct txn *t, const struct application *app)
+struct caller review_owner(struct txn *t, const struct application *app)
 {
 	struct arena *a = t->arena;
 	struct caller owner = { .user = app->owner, .role = ROLE_SUBSCRIBER };
@@ -47,7 +45,8 @@ static void application_count(void *arg, const struct application *app UNUSED)
 static const char *refusal_find(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *e)
 {
-	const struct caller owner = owner_as_caller(t, app);
+	/* Imports have no plans for customers, so the owner is a subscriber. */
+	const struct caller owner = review_owner(t, app);
 	const struct json *plan = plans_find(plans_offered(t->arena, e, &owner), s->policy);
 	size_t n_subscriptions = 0;
 
@@ -67,6 +66,20 @@ static const char *refusal_find(struct txn *t, const struct application *app,
 	return n_subscriptions > 1 ? "allows this plan only once for each owner" : NULL;
 }
 
+void review_hold(
+	struct txn *t, const struct application *app, struct subscription *s, const char *reason)
+{
+	/* Owners can remove a subscription that is on hold, which would lift a partial block. */
+	if (subscription_is_active(s, KEY_PRODUCTION)) {
+		s->status = "ON_HOLD";
+		s->requested_policy = NULL;
+		subscription_request(s, reason, t->now_s);
+	} else {
+		s->status = "BLOCKED";
+	}
+	subscription_queue_event(t, app, s, "subscription.changed");
+}
+
 static bool subscription_review(struct txn *t, struct application *app, struct subscription *s)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
@@ -84,18 +97,8 @@ static bool subscription_review(struct txn *t, struct application *app, struct s
 		return true;
 	if (!subscription_revoke(t, app, s))
 		return false;
-	/* Owners can remove a subscription that is on hold, which would lift a partial block. */
-	if (subscription_is_active(s, KEY_PRODUCTION)) {
-		s->status = "ON_HOLD";
-		s->requested_policy = NULL;
-		subscription_request(s,
-			arena_printf(t->arena, "The import has joined a running API, which %s.",
-				refusal),
-			t->now_s);
-	} else {
-		s->status = "BLOCKED";
-	}
-	subscription_queue_event(t, app, s, "subscription.changed");
+	review_hold(t, app, s,
+		arena_printf(t->arena, "The import has joined a running API, which %s.", refusal));
 	return true;
 }
 

@@ -12,6 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/identity/former_names.h"
 #include "portal/identity/join.h"
+#include "portal/identity/returning.h"
 #include "portal/identity/review.h"
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
@@ -153,7 +154,8 @@ static bool identity_advance(struct txn *t, const struct api_identity *api)
 	struct api_identity absent = *api;
 
 	if (api->has_changed) {
-		identity_store(t, api);
+		if (!returning_review(t, api))
+			identity_store(t, api);
 		return true;
 	}
 	if (api->is_unreadable || api->running.n > 0 ||

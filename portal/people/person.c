@@ -188,6 +188,17 @@ bool person_resolve(struct txn *t, struct caller *c)
 	return true;
 }
 
+void person_recall_roles(struct txn *t, struct caller *c)
+{
+	const struct binding binding = binding_watched(t, t->arena, c->user);
+	struct provider p;
+
+	if (binding.user && !binding.issuer) /* the local user */
+		c->role = ROLE_ADMIN;
+	else if (binding.groups && provider_get(t, &p) && p.issuer)
+		(void)roles_assign(t, &p, c);
+}
+
 bool person_read(struct txn *t, const struct json *person, struct caller *ret)
 {
 	struct json *account = json_dup(t->arena, person);

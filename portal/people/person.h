@@ -38,6 +38,10 @@ const char *person_refusal(struct txn *t, const struct provider *p, const struct
  * the account, or t->incomplete is set. */
 bool person_resolve(struct txn *t, struct caller *c) MUST_CHECK;
 
+/* Gives a caller with a user name and groups the roles that a sign-in would give now. The caller is
+ * unchanged if no sign-in has recorded the person's groups. May request a read (see txn.h). */
+void person_recall_roles(struct txn *t, struct caller *c);
+
 /* Turns a stored person into a caller, with the result of person_resolve. */
 bool person_read(struct txn *t, const struct json *person, struct caller *ret) MUST_CHECK;
 

@@ -47,7 +47,7 @@ static void join_holds(struct scene *s, const char *id)
 	assert_false(outsider_sees(s, id));
 	assert_string_equal(deploy(s, "staging", "v3", ""), id);
 	assert_false(outsider_sees(s, id));
-	assert_string_equal(status_of(s, ann), "UNBLOCKED");
+	assert_string_equal(status_of(s, ann), "ON_HOLD"); /* ann is not in hr */
 }
 
 static void import_before_the_deployment_stays_with_its_api(void **state)
