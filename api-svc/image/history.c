@@ -4,7 +4,8 @@
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
-#include "lib/api/portal.h"
+#include "api-svc/portal/scopes.h"
+#include "compiler/diff/restored.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -17,6 +18,7 @@
 enum {
 	MAX_ENTRIES = 10,
 	HASH_DIGITS = 16,
+	MAX_GUARDS_BYTES = 32 * 1024, /* in each entry, so that the status fits into an object */
 };
 
 /* Returns the history entry of spec.image, or NULL. Another API's image does not match, even with
@@ -94,15 +96,33 @@ static const char *rollback_end(const struct inputs *in)
 				       in->name, in->ns);
 }
 
+const char *history_warnings(const struct inputs *in)
+{
+	const char *guards = NULL, *scopes = NULL;
+
+	if (in->unchecked_operations)
+		guards = arena_printf(in->arena,
+			"the history has no record of this image's rules, so check the guards of the operations that it brings back: %s",
+			in->unchecked_operations);
+	if (in->freed_scopes)
+		scopes = arena_printf(in->arena,
+			"until you set spec.portal.scopeGroups for them, every subscriber can get the scopes that this image brings back: %s",
+			in->freed_scopes);
+	if (guards && scopes)
+		return arena_printf(in->arena, "%s; %s", guards, scopes);
+	return guards ? guards : scopes;
+}
+
 struct check history_check(const struct inputs *in)
 {
 	if (!in->rollback)
 		return CHECK_NONE;
+	const char *warnings = history_warnings(in);
+
 	return check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
 		"rolled back to the image of %s; edits of documents and hooks wait until you %s%s%s",
-		json_get_str(in->rollback, "time"), rollback_end(in),
-		in->freed_scopes ? "; " PORTAL_FREED_SCOPES : "",
-		in->freed_scopes ? in->freed_scopes : "");
+		json_get_str(in->rollback, "time"), rollback_end(in), warnings ? "; " : "",
+		warnings ? warnings : "");
 }
 
 struct check history_edits_check(const struct inputs *in)
@@ -172,26 +192,49 @@ static struct json *documents_replace(
 	return names;
 }
 
-/* Stores the groups that are in force. A later release may remove a scope together with its entry
- * in spec.portal.scopeGroups. */
-static struct json *entry_set_groups(struct arena *a, struct json *entry, const struct inputs *in)
+/* Stores the guards that rules set, in addition to those of `known`, the image's existing entry or
+ * NULL. */
+static void entry_set_guards(
+	struct arena *a, struct json *entry, const struct json *known, const struct inputs *in)
 {
-	const struct json *groups = in->api.portal.scope_groups;
+	struct json *record = restored_record_make(
+		a, json_get(in->api.settings, "operations"), json_get(known, "guards"));
 
-	json_set(a, entry, "scopeGroups", json_first(groups) ? json_dup(a, groups) : NULL);
-	return entry;
+	json_set(a, entry, "guards",
+		strlen(json_text(a, record)) <= MAX_GUARDS_BYTES ? record : NULL);
 }
 
-/* Returns the history with the groups that are in force for the image of the rollback. */
+/* Stores the groups that are in force, and keeps those of `known` for the other scopes that the
+ * image may need. A release that removes a scope may apply spec.portal.scopeGroups first. */
+static void entry_set_groups(
+	struct arena *a, struct json *entry, const struct json *known, const struct inputs *in)
+{
+	const struct json *field = in->api.portal.scope_groups;
+	struct json *all = field ? json_dup(a, field) : json_object(a);
+
+	json_foreach (groups, json_get(known, "scopeGroups"))
+		if (!json_get(all, json_key(groups)) &&
+			scope_is_named(in, json_get(entry, "guards"), json_key(groups)))
+			json_set(a, all, json_key(groups), json_dup(a, groups));
+	json_set(a, entry, "scopeGroups", json_first(all) ? all : NULL);
+}
+
+/* Returns the history with the guards and groups of the rollback's image. An entry without a record
+ * of guards gets none, because the present rules were written for another image. */
 static struct json *rollback_record(
 	struct arena *a, const struct json *before, const struct inputs *in)
 {
 	struct json *history = json_array(a);
 
-	json_foreach (entry, before)
-		json_add(history, entry == in->rollback
-					  ? entry_set_groups(a, json_dup(a, entry), in)
-					  : json_dup(a, entry));
+	json_foreach (known, before) {
+		struct json *entry = json_dup(a, known);
+
+		if (known == in->rollback && json_get(known, "guards"))
+			entry_set_guards(a, entry, known, in);
+		if (known == in->rollback)
+			entry_set_groups(a, entry, known, in);
+		json_add(history, entry);
+	}
 	return history;
 }
 
@@ -222,7 +265,9 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	if (!is_current || entry_is_stale(in, known))
 		json_set(a, newest, "documents", documents_replace(p, in, digest, known));
 	json_set_str(a, newest, "sourcesHash", sources_hash(in));
-	json_add(history, entry_set_groups(a, newest, in));
+	entry_set_guards(a, newest, known, in);
+	entry_set_groups(a, newest, known, in);
+	json_add(history, newest);
 	json_foreach (entry, before) {
 		if (str_eq(digest, json_get_str(entry, "digest")))
 			continue;

@@ -14,6 +14,10 @@ struct plan;
 void history_read(struct inputs *in);
 void history_need(const struct inputs *in, struct needs *n);
 
+/* Returns the warnings about what a rollback brings back, or NULL if there are none. They end the
+ * message of RolledBack. */
+const char *history_warnings(const struct inputs *in);
+
 /* Returns the condition RolledBack, or CHECK_NONE if there is no rollback. */
 struct check history_check(const struct inputs *in);
 

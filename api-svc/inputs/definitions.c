@@ -40,6 +40,7 @@ struct parsed {
 	struct toolkit_scan scan;
 	const struct json *settings; /* the API's, as they were scanned */
 	const struct json *newest_scopes;
+	const char *unchecked_operations;
 	const char *error; /* NULL if the documents were scanned */
 	bool is_ambiguous; /* the error is reported as AmbiguousDefinition */
 };
@@ -205,6 +206,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 
 	scan(a, &inputs, &ret->scan);
 	rollback_rules_excuse(a, in, &inputs, &ret->scan);
+	ret->unchecked_operations = rollback_guards_check(a, in, &inputs, &ret->scan);
 	ret->settings = inputs.fields;
 	ret->newest_scopes = rollback_newest_scopes(a, in, &inputs);
 	return ret;
@@ -224,6 +226,7 @@ static void scan_documents(struct inputs *in)
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
 	in->newest_scopes = parsed->newest_scopes;
+	in->unchecked_operations = parsed->unchecked_operations;
 	if (in->scanned && in->rollback)
 		in->api.settings = parsed->settings;
 	/* Replace the raw content of each rewritten document by its final text. */

@@ -78,6 +78,7 @@ struct inputs {
 	enum mode mode;
 	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
 	const struct json *newest_scopes; /* see rollback_newest_scopes */
+	const char *unchecked_operations; /* see rollback_guards_check */
 	const char *freed_scopes; /* those that a rollback brings back unrestricted, or NULL */
 	struct vec sources;	  /* const char *: the ConfigMaps that spec.definition names */
 	bool no_credentials;	  /* spec.image is of a repository whose images may not see any */

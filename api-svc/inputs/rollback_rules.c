@@ -1,6 +1,7 @@
 #include "api-svc/inputs/rollback_rules.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "compiler/diff/restored.h"
 #include "compiler/diff/rollback.h"
 #include "compiler/setting/scope_groups.h"
 #include "lib/base/arena.h"
@@ -75,6 +76,33 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 		return;
 	target->fields = fields;
 	toolkit_scan(a, target, scan);
+}
+
+/* Once the earlier image runs, removing a rule is an ordinary edit. */
+static bool rollback_has_begun(const struct inputs *in)
+{
+	const struct json *running = json_path(in->world->root, "status", "image", NULL);
+
+	if (in->api.image && str_eq(json_get_str(running, "ref"), in->api.image))
+		return true;
+	return str_eq(json_get_str(running, "digest"), json_get_str(in->rollback, "digest"));
+}
+
+const char *rollback_guards_check(struct arena *a, const struct inputs *in,
+	const struct toolkit_inputs *target, struct toolkit_scan *scan)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct json *record = json_get(in->rollback, "guards");
+	struct toolkit_inputs newest = *target;
+
+	if (!in->rollback || (record && (json_len(record) == 0 || rollback_has_begun(in))))
+		return NULL;
+	if (!newest_documents_read(scratch, in, &newest))
+		newest.n_documents = 0;
+	if (!record)
+		return restored_operations_describe(a, target, &newest);
+	restored_guards_check(a, target, &newest, record, &scan->diagnostics);
+	return NULL;
 }
 
 const struct json *rollback_newest_scopes(

@@ -1,6 +1,6 @@
 /* Compares a rollback's documents with those of the newest image, for which the API's rules and
- * scopeGroups were written. The rollback ignores the rules for operations that it lacks (ADR 173).
- */
+ * scopeGroups were written. The rollback ignores the rules for operations that it lacks, and needs
+ * those of the operations that it restores (ADR 173). */
 #ifndef API_SVC_INPUTS_ROLLBACK_RULES_H
 #define API_SVC_INPUTS_ROLLBACK_RULES_H
 
@@ -19,6 +19,12 @@ void rollback_rules_need(const struct inputs *in, struct needs *n);
  * the scan's errors. */
 void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct toolkit_inputs *target,
 	struct toolkit_scan *scan);
+
+/* Adds an error to the scan if a rollback that has not begun would restore an operation without a
+ * guard that its entry in the history records. If the entry has no record, this instead names the
+ * restored operations. Otherwise it returns NULL. */
+const char *rollback_guards_check(struct arena *a, const struct inputs *in,
+	const struct toolkit_inputs *target, struct toolkit_scan *scan);
 
 /* Returns {"<scope>": <whether a document restricts it>} for the scopes that the newest image's
  * operations require. It is empty without a rollback, or if those documents are lost. */

@@ -38,20 +38,25 @@ struct json *scopes_declared(struct arena *a, const struct json *document)
 	return all;
 }
 
-static bool scope_is_known(const struct inputs *in, const char *scope)
+bool scope_is_named(const struct inputs *in, const struct json *rules, const char *scope)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 
 	if (toolkit_names_contain(&in->scan.scopes, scope))
 		return true;
-	/* An optional rule may wait for the release that adds its operation. */
-	json_foreach (rule, json_path(in->world->root, "spec", "operations", NULL))
+	json_foreach (rule, rules)
 		if (json_has_str(json_get(rule, "scopes"), scope))
 			return true;
 	for (size_t i = 0; i < in->n_documents; i++)
 		if (json_get(scopes_declared(scratch, in->documents[i].root), scope))
 			return true;
 	return false;
+}
+
+/* An optional rule may wait for the release that adds its operation. */
+static bool scope_is_known(const struct inputs *in, const char *scope)
+{
+	return scope_is_named(in, json_path(in->world->root, "spec", "operations", NULL), scope);
 }
 
 /* Returns whether spec.portal.scopeGroups has to agree with the documents. Those of a rollback may

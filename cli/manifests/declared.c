@@ -1,6 +1,7 @@
 #include "cli/manifests/declared.h"
 
 #include "api-svc/image/build.h"
+#include "api-svc/image/history.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
@@ -199,13 +200,13 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 	to->policies = limits;
 }
 
-const char *declared_refusal(const struct cluster *c, struct ref api, const char **ret_freed_scopes)
+const char *declared_refusal(const struct cluster *c, struct ref api, const char **ret_warnings)
 {
 	struct toolkit_diagnostics found = { 0 };
 	struct inputs in;
 
 	cluster_read_api(c, api, &in);
-	*ret_freed_scopes = in.freed_scopes;
+	*ret_warnings = history_warnings(&in);
 	if (in.scan.diagnostics.errors > 0)
 		return diagnostics_errors(c->arena, &in.scan.diagnostics);
 	if (!in.scanned)

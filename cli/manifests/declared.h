@@ -22,9 +22,8 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struct json *missing);
 
 /* Returns why api-svc would refuse the API's documents, settings or image, or NULL.
- * *ret_freed_scopes is inputs.freed_scopes. */
-const char *declared_refusal(
-	const struct cluster *c, struct ref api, const char **ret_freed_scopes);
+ * *ret_warnings is the result of history_warnings. */
+const char *declared_refusal(const struct cluster *c, struct ref api, const char **ret_warnings);
 
 /* Returns the Security that an API of this namespace means by a name, or NULL if it is missing. */
 const struct json *declared_security(const struct cluster *c, const char *ns, const char *name);

@@ -2,8 +2,7 @@
 
 #include <string.h>
 
-#include "compiler/compile/defaults.h"
-#include "compiler/document/openapi.h"
+#include "compiler/diff/release.h"
 #include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
 #include "gateway/core/http/segment.h"
@@ -12,67 +11,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-struct routed_operation {
-	struct model *model;
-	const struct model_operation *op;
-	const char *name;     /* "GET /store/items/{id}" */
-	struct span key;      /* "GET /store/items/{}" */
-	struct span template; /* with the base path, in lower case */
-	uint32_t spanning;    /* the segment of `template` that takes several, from 1; or 0 */
-};
-
-struct release {
-	struct vec models;     /* struct model * */
-	struct vec operations; /* struct routed_operation *, including hidden ones */
-	struct map by_key;
-};
-
-/* ---- reading ---- */
-
-static void operation_add(struct release *r, struct model *m, const struct model_path *p,
-	const struct model_operation *op)
-{
-	struct arena *a = m->reader.a;
-	struct routed_operation *o = arena_alloc(a, sizeof(*o));
-	const char *path =
-		arena_printf(a, "%s%s", m->base_path, str_eq(p->template, "/") ? "" : p->template);
-	const uint32_t n_base = contract_template_segment(path, path + strlen(m->base_path));
-
-	*o = (struct routed_operation){
-		.model = m,
-		.op = op,
-		.name = arena_printf(
-			a, "%s %.100s%.100s", method_name(op->method), m->base_path, p->template),
-		.key = span_of(arena_printf(
-			a, "%s %s", method_name(op->method), contract_template_shape(a, path))),
-		.template = span_of(str_lower(a, path)),
-		.spanning = p->spanning ? n_base + p->spanning : 0,
-	};
-	vec_add(a, &r->operations, o);
-	map_set(a, &r->by_key, o->key, o);
-}
-
-/* Fails if a document has errors, because its model may then lack operations. */
-static bool release_read(struct arena *a, const struct toolkit_inputs *in, struct release *ret)
-{
-	struct toolkit_diagnostics found = { 0 };
-	const struct json *fields = defaults_settle(a, in, &(struct vec){ 0 });
-
-	for (size_t i = 0; i < in->n_documents; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], fields, &found);
-
-		if (!m || found.errors > 0)
-			return false;
-		vec_add(a, &ret->models, m);
-		vec_foreach (const struct model_path *, p, &m->paths) {
-			vec_foreach (const struct model_operation *, op, &p->operations)
-				operation_add(ret, m, p, op);
-			vec_foreach (const struct model_operation *, op, &p->hidden_operations)
-				operation_add(ret, m, p, op);
-		}
-	}
-	return true;
-}
+/* ---- rules ---- */
 
 /* Each model has its own copy of the API's rules, in the same order. */
 static bool release_matches_rule(const struct release *r, size_t rule)

@@ -1052,9 +1052,16 @@ spec:
                       scopeGroups:
                         type: object
                         description: >-
-                          The spec.portal.scopeGroups that were last in force for the image. After a rollback to it, they apply to
-                          the scopes that the newest image lacks.
+                          The groups that spec.portal.scopeGroups last had for each scope of the image. After a rollback to it, they
+                          apply to the scopes that the newest image lacks.
                         additionalProperties: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                      guards:
+                        type: array
+                        description: >-
+                          The guards that spec.operations has set for the image, as rules. A rollback is refused if it would
+                          restore an operation without them. Absent if they are not known.
+                        x-kubernetes-list-type: atomic
+                        items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                       time:
                         type: string
                         description: When the image was rolled out.

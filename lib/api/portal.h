@@ -59,8 +59,4 @@ bool portal_has_url(const char *issuer, const char *url);
 #define PORTAL_UNRESTRICTED_SCOPES                                                                 \
 	"every subscriber can get these scopes from the portal: %s; to restrict them, set spec.portal.scopeGroups"
 
-/* The end of the condition RolledBack, before the list of scopes. apictl rollback prints it. */
-#define PORTAL_FREED_SCOPES                                                                        \
-	"until you set spec.portal.scopeGroups for them, every subscriber can get the scopes that this image brings back: "
-
 #endif

@@ -147,6 +147,8 @@ const struct command commands[] = {
 		.more = "Each run goes back by one more image, and waits until the gateway serves it. If the operator\n"
 			"refuses the rollback, the command undoes it and fails. Edits to documents and hooks are not\n"
 			"deployed until you end the rollback with --end.\n\n"
+			"An image has only documents and hooks, so routes and settings are not rolled back. To undo\n"
+			"an edit of those, apply the API's previous manifest.\n\n"
 			"  apictl rollback online-store\n  apictl rollback online-store --end",
 	},
 	{

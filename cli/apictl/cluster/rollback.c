@@ -10,12 +10,14 @@
 #include "cli/apictl/cluster/wait.h"
 #include "cli/manifests/declared.h"
 #include "lib/api/api.h"
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+
+#define SETTINGS_STAY                                                                              \
+	"routes and settings are not rolled back; to undo an edit of those, apply the API's previous manifest"
 
 static const struct json *running_entry(const struct json *api)
 {
@@ -198,9 +200,9 @@ static bool set_rollback(
 }
 
 /* The operator never sees a dry run, so this compiles the earlier documents with its code.
- * *ret_freed lists the scopes that would come back unrestricted, or is NULL. */
+ * *ret_warnings describes what would come back unprotected, or is NULL. */
 static bool rollback_preview(struct cli *cli, const struct json *api, const char *digest,
-	const char **ret_freed, struct err *err)
+	const char **ret_warnings, struct err *err)
 {
 	struct json *edited = json_dup(cli->arena, api);
 	struct view view;
@@ -210,7 +212,7 @@ static bool rollback_preview(struct cli *cli, const struct json *api, const char
 	json_set_str(cli->arena, json_sub(cli->arena, edited, "spec"), "rollbackTo", digest);
 	view.api = edited;
 	const struct cluster cluster = view_cluster(&view);
-	const char *errors = declared_refusal(&cluster, ref_of(api), ret_freed);
+	const char *errors = declared_refusal(&cluster, ref_of(api), ret_warnings);
 
 	if (view.has_failed) {
 		*err = view.err;
@@ -225,19 +227,20 @@ static bool rollback_preview(struct cli *cli, const struct json *api, const char
 	return true;
 }
 
-/* Returns the unrestricted scopes that the condition RolledBack names, or NULL. */
-static const char *freed_scopes_of(const struct json *api)
+/* Returns the warnings at the end of the condition RolledBack, or NULL. */
+static const char *warnings_of(const struct json *api)
 {
+	static const char before[] = " --end; ";
 	const char *message = json_get_str(api_condition(api, COND_ROLLED_BACK), "message");
-	const char *note = message ? strstr(message, PORTAL_FREED_SCOPES) : NULL;
+	const char *at = message ? strstr(message, before) : NULL;
 
-	return note ? note + strlen(PORTAL_FREED_SCOPES) : NULL;
+	return at ? at + strlen(before) : NULL;
 }
 
 /* Sets spec.rollbackTo and waits until the gateway serves that image. If the operator refuses it,
  * the field gets its former value, so that the API does not remain invalid. */
 static bool rollback_carry_out(struct cli *cli, const struct args *args, const struct json *before,
-	const char *digest, const char **ret_freed, struct err *err)
+	const char *digest, const char **ret_warnings, struct err *err)
 {
 	const struct json *api = NULL;
 
@@ -257,7 +260,7 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 			cli, api, "refused", "is refused, and spec.rollbackTo is as it was", err);
 	}
 	cli_record(cli, ref_of(api), "configured");
-	*ret_freed = freed_scopes_of(api);
+	*ret_warnings = warnings_of(api);
 	return rollback_is_served(api) ||
 	       verdict_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
 		       err);
@@ -304,6 +307,7 @@ static void rollback_print(struct cli *cli, const struct json *before, const str
 		cli_print(cli,
 			"this image was already running; to go further back: apictl rollback %s -n %s",
 			name, cli->ns);
+	cli_print(cli, SETTINGS_STAY);
 }
 
 bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
@@ -329,19 +333,19 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 	const struct json *entry =
 		args->to ? api_history_find(api, args->to) : rollback_target(api);
 	const char *digest = json_get_str(entry, "digest");
-	const char *freed = NULL;
+	const char *warnings = NULL;
 
 	if (!entry)
 		return err_set(err, ERR_INVALID,
-			"api \"%s\" has no %s image; see apictl history %s -n %s", args->name,
-			args->to ? "such" : "former", args->name, cli->ns);
+			"api \"%s\" has no %s image; see apictl history %s -n %s; " SETTINGS_STAY,
+			args->name, args->to ? "such" : "former", args->name, cli->ns);
 	if (!check_documents(cli, entry, err))
 		return false;
-	if (cli->dry_run ? !rollback_preview(cli, api, digest, &freed, err)
-			 : !rollback_carry_out(cli, args, api, digest, &freed, err))
+	if (cli->dry_run ? !rollback_preview(cli, api, digest, &warnings, err)
+			 : !rollback_carry_out(cli, args, api, digest, &warnings, err))
 		return false;
 	rollback_print(cli, api, entry);
-	if (freed)
-		cli_print(cli, "warning: " PORTAL_FREED_SCOPES "%s", freed);
+	if (warnings)
+		cli_print(cli, "warning: %s", warnings);
 	return true;
 }

@@ -99,22 +99,24 @@ static void only_the_users_that_are_valid_now_are_published(void **state)
 		struct objects objects;
 		const char *logins;
 	} cases[] = {
-		{ { BOTH, "old" }, "ann:old " },
-		{ { BOTH, "new" }, "ann:new " },
-		{ { BOTH, "", "new" }, "bob:new " },
-		{ { BOTH, "@sha256:{1}", "old" }, "bob:old " },
-		{ { BOTH }, "" },
-		{ { "credentials: bob", "old" }, "" },
-		{ { "credentials: bob" MISTAKE, "old", "old" }, "bob:old " },
-		{ { "securityConfig: ann", "old", "old" }, "" },
-		{ { BOTH MISTAKE, "new", "old" }, "ann:new bob:old " },
-		{ { THREE MISTAKE, "old", "old", "new" }, "ann:old bob:old cat:new " },
+		{ { BOTH, .ann = "old" }, "ann:old " },
+		{ { BOTH, .ann = "new" }, "ann:new " },
+		{ { BOTH, .ann = "", .bob = "new" }, "bob:new " },
+		{ { BOTH, .ann = "@sha256:{1}", .bob = "old" }, "bob:old " },
+		{ { .spec = BOTH }, "" },
+		{ { "credentials: bob", .ann = "old" }, "" },
+		{ { "credentials: bob" MISTAKE, .ann = "old", .bob = "old" }, "bob:old " },
+		{ { "securityConfig: ann", .ann = "old", .bob = "old" }, "" },
+		{ { BOTH MISTAKE, .ann = "new", .bob = "old" }, "ann:new bob:old " },
+		{ { THREE MISTAKE, .ann = "old", .bob = "old", .cat = "new" },
+			"ann:old bob:old cat:new " },
 	};
 	struct arena *a = *state;
 
 	for (size_t k = 0; k < ARRAY_LEN(types); k++) {
 		const char *spec = arena_printf(a, "type: %s, " BOTH, types[k]);
-		const char *first = policy_after(a, (struct objects){ spec, "old", "old" }, NULL);
+		const char *first =
+			policy_after(a, (struct objects){ spec, .ann = "old", .bob = "old" }, NULL);
 
 		for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 			struct objects o = cases[i].objects;
@@ -135,11 +137,11 @@ static void a_login_for_a_key_manager_never_becomes_a_user(void **state)
 		{ "type: Oauth, credentials: cat", "" },
 	};
 	struct arena *a = *state;
-	const char *first =
-		policy_after(a, (struct objects){ "type: basic, " BOTH, "old", "old" }, NULL);
+	const char *first = policy_after(
+		a, (struct objects){ "type: basic, " BOTH, .ann = "old", .bob = "old" }, NULL);
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const struct objects o = { cases[i][0], "new", "old", "new" };
+		const struct objects o = { cases[i][0], .ann = "new", .bob = "old", .cat = "new" };
 
 		assert_string_equal(logins_of(a, policy_after(a, o, first)), cases[i][1]);
 	}
@@ -154,9 +156,9 @@ static void issued_keys_outlast_their_user_but_not_the_installations_secret(void
 {
 	struct arena *a = *state;
 	const char *spec = "type: apiKey, credentials: ann, audience: shop";
-	const char *first = policy_after(a, (struct objects){ spec, "old" }, NULL);
+	const char *first = policy_after(a, (struct objects){ spec, .ann = "old" }, NULL);
 	const struct security_policy_entry *kept =
-		first_entry(a, policy_after(a, (struct objects){ spec }, first));
+		first_entry(a, policy_after(a, (struct objects){ .spec = spec }, first));
 	const struct security_policy_entry *replaced =
 		first_entry(a, policy_after(a, (struct objects){ spec, .seed = SEED "2" }, first));
 

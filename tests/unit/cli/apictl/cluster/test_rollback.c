@@ -1,5 +1,6 @@
 /* `apictl rollback` with api-svc, which reconciles whenever the command pauses. */
 #include "cli/apictl/cli/commands.h"
+#include "compiler/lint/guard_table.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -352,6 +353,213 @@ static void a_rollback_names_the_scopes_that_it_brings_back_unrestricted(void **
 	}
 }
 
+/* ---- operations that the newest image lacks ---- */
+
+static void edit(const char *spec)
+{
+	served_spec(s, spec);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+}
+
+static const char *rules(const char *list)
+{
+	return arena_printf(s->arena, "{'operations':[%s]}", list);
+}
+
+/* Fails unless the dry run and the rollback are refused, and returns the rule that they print. */
+static const char *printed_rule(void)
+{
+	static const char before[] = "add the rule ";
+
+	if (roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }))
+		fail_msg("not refused: %s", json_text(s->arena, served_status(s, "history")));
+	assert_error("POST /t/refunds would come back without a guard");
+	assert_false(roll_back());
+	assert_error("POST /t/refunds would come back without a guard");
+	assert_null(pinned());
+	const char *rule = strstr(err.msg, before) + strlen(before);
+
+	return arena_dupn(s->arena, rule, (size_t)(strstr(rule, " to the end") - rule));
+}
+
+static const struct {
+	const char *guard;  /* as the rule prints it */
+	const char *beside; /* further fields of the API's spec */
+	const char *others; /* rules that both releases have */
+} guard_samples[] = {
+	{ .guard = "\"hidden\":true" },
+	{ .guard = "\"open\":false", .others = "{'match':'*','open':true}," },
+	{ .guard = "\"signIn\":true",
+		.others = "{'match':'*','open':true},",
+		.beside = ",'authorization':{'url':'http://login.example','protocol':'forward'}" },
+	{ .guard = "\"identifyCallers\":true", .others = "{'match':'*','open':true}," },
+	{ .guard = "\"scopes\":[\"admin\"]" },
+	{ .guard = "\"scopes\":[\"admin\"]", .others = "{'match':'*','scopes':['read']}," },
+	{ .guard = "\"security\":[\"staff\"]" },
+	{ .guard = "\"sourceRanges\":{\"allow\":[\"10.0.0.0/8\"]}" },
+	{ .guard = "\"respond\":{\"status\":410}" },
+	{ .guard = "\"headers\":{\"request\":{\"remove\":[\"X-Role\"]}}" },
+	{ .guard = "\"claims\":{\"team\":[\"hr\"]}" },
+	{ .guard = "\"tool\":{\"enabled\":false}", .beside = ",'mcp':{'enabled':true}" },
+	{ .guard = "\"rateLimits\":[\"10kPerMin\"]" },
+	{ .guard = "\"maxBodySize\":\"1Ki\"" },
+	{ .guard = "\"validation\":{\"requests\":\"enforce\"}" },
+};
+
+static void guard_sample_check(struct arena *a, size_t i, bool is_member, bool is_rule_first)
+{
+	const char *guard = guard_samples[i].guard;
+	const char *others = guard_samples[i].others ? guard_samples[i].others : "";
+	const char *remaining = arena_dupn(a, others, *others ? strlen(others) - 1 : 0);
+
+	first_release(a, is_member);
+	sharing_put_security(s, "staff", SHARING_JWT("y"));
+	const char *old = release(ORDERS
+		", /refunds: {post: {operationId: new, x-apim-tool: {enabled: true}}}",
+		arena_printf(a, "{'operations':[%s{'match':'new',%s,'timeoutSeconds':5}]%s}",
+			others, guard, guard_samples[i].beside ? guard_samples[i].beside : ""));
+
+	if (is_rule_first)
+		edit(rules(remaining));
+	release(ORDERS, rules(remaining));
+	const char *rule = printed_rule();
+
+	assert_string_equal(
+		rule, arena_printf(a, "{\"match\":\"POST /refunds\",\"optional\":true,%s}", guard));
+	edit(rules(arena_printf(a, "%s%s", others, rule)));
+	assert_true(roll_back());
+	assert_string_equal(running(), old);
+	/* A rollback that has begun is not refused afterwards. */
+	edit(rules(remaining));
+}
+
+static void a_restored_operation_needs_each_of_its_guards(void **state UNUSED)
+{
+	for (size_t i = 0; i < ARRAY_LEN(guard_samples); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		guard_sample_check(a, i, i / 2 % 2, i % 2);
+	}
+}
+
+static void each_field_of_the_table_of_guards_has_a_sample(void **state UNUSED)
+{
+	for (size_t row = 0; guard_at(row); row++) {
+		const char *field = guard_at(row)->field;
+		size_t i = 0;
+
+		while (field && i < ARRAY_LEN(guard_samples) &&
+			!str_starts(guard_samples[i].guard + 1, field))
+			i++;
+		if (i == ARRAY_LEN(guard_samples))
+			fail_msg("add the field %s to guard_samples", field);
+	}
+}
+
+static void only_a_lost_guard_refuses_a_rollback(void **state UNUSED)
+{
+#define SCOPE "{'match':'new','scopes':['admin']}"
+	static const char *const cases[][2] = {
+		/* the earlier rules, and the spec of the release without their operation */
+		{ "{'match':'new','open':true,'timeoutSeconds':5}", "{'operations':[]}" },
+		{ "{'match':'*','scopes':['read']},{'match':'new','scopes':[]}",
+			"{'operations':[]}" },
+		{ "{'match':'GET /orders/{id}','scopes':['admin']}", "{'operations':[]}" },
+		{ SCOPE, "{'operations':[{'match':'new','optional':true,'scopes':['admin']}]}" },
+		{ SCOPE, "{'operations':[{'match':'POST /refunds','optional':true,'scopes':[]}]}" },
+		{ SCOPE, "{'operations':[{'match':'*','scopes':['other']}]}" },
+		{ SCOPE, "{'operations':[{'match':'new','optional':true,'hidden':true}]}" },
+		{ "{'match':'new','maxBodySize':'1Ki'}", "{'operations':[],'maxBodySize':'1Ki'}" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, false);
+		release(REFUND, rules(cases[i][0]));
+		release(ORDERS, cases[i][1]);
+		if (!roll_back())
+			fail_msg("case %zu: %s", i, err.msg);
+		assert_null(strstr(output, "warning"));
+		assert_non_null(strstr(output, "routes and settings are not rolled back"));
+	}
+}
+
+static void the_printed_rule_combines_those_of_tags_prefixes_and_the_operation(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	release(ORDERS ", /refunds: {post: {operationId: new, tags: [money]}}",
+		rules("{'match':'tag:money','claims':{'team':['hr']}},"
+		      "{'match':'/refunds/*','scopes':['admin']},"
+		      "{'match':'new','claims':{'level':['high']}}"));
+	release(ORDERS, rules(""));
+	assert_string_equal(printed_rule(),
+		"{\"match\":\"POST /refunds\",\"optional\":true,\"scopes\":[\"admin\"],"
+		"\"claims\":{\"team\":[\"hr\"],\"level\":[\"high\"]}}");
+}
+
+static void a_restored_scope_keeps_its_groups_in_any_order_of_the_files(void **state UNUSED)
+{
+	static const char without[] = "{'operations':[],'portal':null}";
+
+	for (int is_api_first = 0; is_api_first < 2; is_api_first++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, false);
+		served_configure(s, "portal", "{'issuer':'i'}");
+		release(REFUND, "{'operations':[" SCOPE
+				"],'portal':{'scopeGroups':{'admin':['finance']}}}");
+		if (is_api_first)
+			edit(without);
+		release(ORDERS, without);
+		edit(rules(printed_rule()));
+		assert_true(roll_back());
+		served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "[\"finance\"]");
+	}
+}
+
+static void an_entry_without_a_record_gets_a_warning(void **state UNUSED)
+{
+	static const char warning[] = "check the guards of the operations that it brings back: "
+				      "POST /t/refunds";
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *history = json_array(a);
+
+	first_release(a, false);
+	release(REFUND, RULE);
+	release(ORDERS, rules(""));
+	json_foreach (entry, served_status(s, "history")) {
+		struct json *copy = json_dup(a, entry);
+
+		json_remove(copy, "guards");
+		json_add(history, copy);
+	}
+	served_put(s, "API", "store",
+		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
+	assert_true(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+	assert_non_null(strstr(output, warning));
+	assert_true(roll_back());
+	assert_non_null(strstr(output, warning));
+	sharing_settle(s);
+	served_says(s, "RolledBack", warning);
+}
+
+static void a_rollback_is_checked_even_if_the_newest_documents_are_lost(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	release(REFUND, RULE);
+	release(ORDERS, rules(""));
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "shop",
+		json_str(json_first(
+			json_get(json_first(served_status(s, "history")), "documents"))));
+	assert_non_null(strstr(printed_rule(), "admin"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -359,6 +567,14 @@ int main(void)
 		cmocka_unit_test(a_refused_rollback_changes_nothing_however_often_it_runs),
 		cmocka_unit_test(no_rollback_takes_a_rule_of_access_from_some_of_its_operations),
 		cmocka_unit_test(a_rollback_names_the_scopes_that_it_brings_back_unrestricted),
+		cmocka_unit_test(a_restored_operation_needs_each_of_its_guards),
+		cmocka_unit_test(each_field_of_the_table_of_guards_has_a_sample),
+		cmocka_unit_test(only_a_lost_guard_refuses_a_rollback),
+		cmocka_unit_test(
+			the_printed_rule_combines_those_of_tags_prefixes_and_the_operation),
+		cmocka_unit_test(a_restored_scope_keeps_its_groups_in_any_order_of_the_files),
+		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
+		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
 		cmocka_unit_test(a_dry_run_finds_an_image_that_predates_routes),
