@@ -40,14 +40,20 @@ class Manifest:
 class Image:
     """An entry of an API's history."""
     manifest: Manifest  # with which it was last rolled out
-    scope_groups: dict  # those that were last in force for it
+    scope_groups: dict  # those that were last set for each of its scopes
+
+    def remember(self, scope_groups):
+        """The history never forgets a restriction, because a release may remove it before it removes the scope."""
+        scopes = {d.scope for d in self.manifest.documents}
+        self.scope_groups = {scope: group for scope, group in (self.scope_groups | scope_groups).items() if scope in scopes}
 
     def roll_back(self, newest):
         """Returns what is served after a rollback to this image. Its own groups apply to the scopes that the newest image lacks."""
         scopes = {d.scope for d in newest.documents}
-        self.scope_groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes} | newest.scope_groups
+        groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes} | newest.scope_groups
+        self.remember(groups)
         unrestricted = [replace(d, admins="all") if self.manifest.scope_group else d for d in self.manifest.documents]
-        return replace(newest, scope_group=None, documents=tuple(replace(d, admins=self.scope_groups.get(d.scope, d.admins)) for d in unrestricted))
+        return replace(newest, scope_group=None, documents=tuple(replace(d, admins=groups.get(d.scope, d.admins)) for d in unrestricted))
 
 
 def stricter(one, other):
@@ -76,6 +82,7 @@ class Entry:
     chosen: dict = field(default_factory=dict)  # by a publisher, since the manifest's last edit
     restrictions: dict = field(default_factory=dict)
     blocked_owners: set = field(default_factory=set)  # of deleted applications
+    former_approval: bool = None  # whether its API required approval, from a deletion until the document runs again
 
     def setting(self, name):
         return self.chosen.get(name, stricter(self.declared[name], self.restrictions.get(name, self.declared[name])))
@@ -308,8 +315,10 @@ class Model:
     def leave(self, application, subscription):
         """The owner unsubscribes, which spares the keys that cover another active subscription."""
         application.subscriptions.remove(subscription)
-        if subscription.status != "active":
-            return
+        if subscription.status == "active":
+            self.revoke_sparing(application, subscription)
+
+    def revoke_sparing(self, application, subscription):
         application.revoke_tokens()
         for credential in application.credentials:
             if credential.kind != "key" or not credential.depends_on(subscription):
@@ -348,10 +357,12 @@ class Model:
 
     def transfer(self, application, owner, keeps_credentials):
         """Returns whether the credentials are revoked. `keeps_credentials` is None if the request leaves that open."""
-        revokes = application.owner in self.suspended if keeps_credentials is None else not keeps_credentials
+        moves = owner != application.owner
+        revokes = moves and application.owner in self.suspended if keeps_credentials is None else not keeps_credentials
         if revokes:
             self.revoke_all(application)
-        self.remember_blocks(application)
+        if moves:
+            self.remember_blocks(application)
         application.owner = owner
         return revokes
 
@@ -394,7 +405,21 @@ class Model:
             entry.document, entry.is_running, entry.is_removed = document, True, False
         for entry in self.running(api):
             self.take_name(entry)
+        for entry in self.running(api):
+            self.review_returning(entry)
         self.join_waiting_imports()
+
+    def review_returning(self, entry):
+        """After a deletion, a subscription waits if its owner may not see the API, or if approval is newly required."""
+        if entry.former_approval is None:
+            return
+        needs_approval = entry.setting("approval") and not entry.former_approval
+        entry.former_approval = None
+        for application, subscription in self.subscribers(entry):
+            is_visible = entry.state != "CREATED" and self.is_in_audience(application.owner, entry)
+            if subscription.status == "active" and (needs_approval or not is_visible):
+                subscription.status, subscription.is_approved = "waiting", False
+                self.revoke_sparing(application, subscription)
 
     def take_name(self, entry):
         """Credentials name a document by title and version, so those of the name's former bearer must end."""
@@ -409,6 +434,9 @@ class Model:
 
     def delete(self, api):
         del self.manifests[api]
+        for entry in self.entries:
+            if entry.api == api and entry.former_approval is None:
+                entry.former_approval = entry.setting("approval")
         for entry in self.running(api):
             entry.is_running = False
 

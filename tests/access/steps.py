@@ -36,7 +36,8 @@ ACTIONS = {  # the states in which each is allowed, and its result
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
-EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo", "reuse-name"}
+EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo", "reuse-name",
+         "reuse-title"}
 TEAM = "team "  # before one of the DECISIONS: the publisher of one namespace takes the step
 DECISIONS = {"override", "change-state", "approve", "block", "change-plan"}
 
@@ -161,7 +162,9 @@ def expect_served(h, api, manifest):
 
 def deploy_image(h, api, manifest):
     h.cluster.deploy(api, manifest)
-    h.images[api, h.cluster.history(api)[0]] = Image(manifest, manifest.scope_groups)
+    image = h.images.setdefault((api, h.cluster.history(api)[0]), Image(manifest, {}))
+    image.manifest = manifest
+    image.remember(manifest.scope_groups)
 
 
 def edit_manifest(h, api, **fields):
@@ -201,6 +204,7 @@ def promote(h, source, target):
 @step(4, apis)
 def delete(h, api):
     h.deleted[api] = require(h.model.manifests.get(api))
+    h.images = {key: image for key, image in h.images.items() if key[0] != api}
     h.model.delete(api)
     h.cluster.delete(api)
 
@@ -209,6 +213,18 @@ def delete(h, api):
 def recreate(h, api):
     require(api not in h.model.manifests)
     apply(h, api, require(h.deleted.get(api)))
+
+
+@step(10, apis, AUDIENCES, APPROVALS)
+def reuse_title(h, api, audience, approval):
+    """Deletes an API, and gives its name and titles to one for other people."""
+    old = require(h.model.manifests.get(api))
+    new = replace(old, audience=audience, approval=approval == "approval=yes")
+    require(new != old)
+    if h.is_portal_down:
+        h.installation.stop_portal()
+    delete(h, api)
+    apply(h, api, new)
 
 
 @step(8, apis, TITLES, VERSIONS, PATHS)
@@ -491,7 +507,7 @@ def delete_application(h, name):
 @step(5, applications, PEOPLE, KEEPS)
 def transfer(h, name, person, keep):
     application, keeps = find_application(h, name), keep.removeprefix("keep=")
-    require(application.credentials and person != application.owner and person not in h.model.suspended)
+    require(application.credentials and person not in h.model.suspended)
     h.sign_in(ADMINISTRATOR, ["admins"])
     query = {"owner": person} | ({} if keeps == "default" else {"keepCredentials": keeps})
     response = h.portal.ask(ADMINISTRATOR, "POST", f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner", **query)
