@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "compiler/diff/cors.h"
 #include "compiler/diff/security.h"
 #include "compiler/diff/traffic.h"
 #include "compiler/document/stub.h"
@@ -27,7 +28,6 @@
 #include "compiler/setting/respond.h"
 #include "compiler/setting/traffic.h"
 #include "compiler/setting/validation.h"
-#include "gateway/core/cors.h"
 #include "lib/api/mode.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -77,22 +77,6 @@ static void script_warn(const struct setting *f)
 {
 	reader_warn(f->r, "NotSupported", f->p,
 		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
-}
-
-static void cors_read(const struct setting *f)
-{
-	struct contract_cors *cors = cors_of(f->r, f->p);
-
-	if (cors && cors->exposed.n > 0)
-		stage_need_raise(&f->m->need, 8, "cors.exposeHeaders");
-	if (cors && cors->max_age_s >= 0)
-		stage_need_raise(&f->m->need, 8, "cors.maxAgeSeconds");
-	setting_traffic(f)->cors = cors;
-	for (size_t i = 0; cors && i < cors->origins.n; i++)
-		if (cors_origin_is_wildcard(cors->origins.at[i]))
-			stage_need_raise(&f->m->need, 3,
-				arena_printf(f->r->a, "the CORS origin \"%.100s\"",
-					cors->origins.at[i]));
 }
 
 static void scopes_read(const struct setting *f)
@@ -241,9 +225,9 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS,
 	  .remainder = validation_remainder, .find_obstacle = obstacle_of_validation, .describe = describe_validation },
 	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .since = 4, .read = validation_check_json_types, OF_DOCUMENT },
-	{ "x-wso2-cors", ROOT | POLICY | SETTING_MERGES_TO_FIELD | TRAFFIC, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT,
-	  .as_field = cors_as_field,
-	  .not_in_rule = "a preflight is answered before its operation is known" },
+	{ "x-wso2-cors", ROOT | OPERATION | POLICY | SETTING_MERGES_TO_FIELD | TRAFFIC, DIFF_COMPARES, .since = 2, .field = "cors", .read = traffic_read_cors, .merge = MERGE_WHOLE_DEFAULT,
+	  .in_rules_since = 10, .as_field = cors_as_field, .describe = describe_nearest_level,
+	  .compare = diff_cors, .compare_operations = diff_operation_cors },
 	{ "x-wso2-response-cache", ROOT | OPERATION | POLICY | SETTING_MERGES_TO_FIELD | TRAFFIC, DIFF_WARNS, .since = 9, .field = "responseCache", .read = traffic_read_cache,
 	  .in_rules_since = 9, .as_field = traffic_cache_as_field, .merge_policies = precedence_merge_cache,
 	  .describe = describe_cache, .find_obstacle = obstacle_of_cache },

@@ -341,6 +341,8 @@ static void put_api(struct compiler *k, struct model *from, struct contract_api 
 	to->base_path = from->base_path;
 	to->auth_header =
 		str_lower(k->a, to->auth_header ? to->auth_header : k->in->settings.auth_header);
+	/* This comes first, because the operations of all documents share equal settings. */
+	cors_allow_credentials_in(from, to->auth_header);
 	to->tier = limits_tier(&k->limits, &from->tier);
 	limits_resolve(&k->limits, &to->rate_limits);
 	to->hooks = scripts_placed(&from->hooks);
@@ -385,14 +387,13 @@ static void put_endpoints(struct compiler *k, struct contract *c)
 	put_token_port(k, c);
 }
 
-static void put_cors_headers(struct arena *a, const struct contract *c, struct contract_api *api)
+static void put_cors_headers(const struct contract *c, struct model *m)
 {
 	struct key_location k;
 
-	cors_allow_credentials_in(a, api->traffic.cors, api->auth_header);
 	for (size_t i = 0; contract_key_location(c, i, &k); i++)
 		if (k.in == KEY_IN_HEADER)
-			cors_allow_credentials_in(a, api->traffic.cors, k.name);
+			cors_allow_credentials_in(m, k.name);
 }
 
 static struct contract *emit(struct compiler *k)
@@ -429,7 +430,7 @@ static struct contract *emit(struct compiler *k)
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		c->apis[c->n_apis].forwards_health = health_is_forwarded(&k->in->settings, m);
-		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
+		put_cors_headers(c, m);
 		declared_keys_put(m, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);

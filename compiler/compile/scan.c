@@ -1,4 +1,5 @@
 #include "compiler/compile/advice/key_notes.h"
+#include "compiler/compile/advice/preflights.h"
 #include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/conflicts.h"
@@ -230,6 +231,7 @@ void toolkit_check_inputs(
 		widened_access_warn(in, m);
 		key_notes_add(in, m);
 		health_routes_check(&in->settings, m);
+		preflights_note(m);
 		forward_token_check(in, m);
 	}
 	if (ret->diagnostics.errors > 0)

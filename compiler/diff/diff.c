@@ -20,7 +20,6 @@
 #include "compiler/extension.h"
 #include "compiler/lint/matches.h"
 #include "compiler/route/put.h"
-#include "gateway/core/cors.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -207,66 +206,10 @@ static void paths_compare(
 	}
 }
 
-static bool words_contain(const struct contract_words *all, const char *word)
-{
-	for (size_t i = 0; i < all->n; i++)
-		if (str_eq(all->at[i], "*") || str_eq_nocase(all->at[i], word))
-			return true;
-	return false;
-}
-
-static bool words_are_kept(const struct contract_words *old, const struct contract_words *fresh)
-{
-	for (size_t i = 0; i < old->n; i++)
-		if (!words_contain(fresh, old->at[i]))
-			return false;
-	return true;
-}
-
-/* Returns whether an origin is still allowed. An old wildcard is tested with one example, in which
- * "_" replaces the "*". A new wildcard that matches this example matches all of the old one's
- * origins. */
-static bool origin_is_kept(struct arena *a, const char *old, const struct contract_words *fresh)
-{
-	char *example = arena_dup(a, old);
-
-	if (cors_origin_is_wildcard(old))
-		*strchr(example, '*') = '_';
-	for (size_t i = 0; i < fresh->n; i++)
-		if (cors_wildcard_matches(fresh->at[i], span_of(example)))
-			return true;
-	return words_contain(fresh, old);
-}
-
-static bool headers_are_kept(const struct contract_words *old, const struct contract_cors *fresh)
-{
-	for (size_t i = 0; i < old->n; i++)
-		if (!cors_allows_header(fresh, span_of(old->at[i])))
-			return false;
-	return true;
-}
-
-static bool cors_is_kept(
-	struct arena *a, const struct contract_cors *old, const struct contract_cors *fresh)
-{
-	if (!old)
-		return true;
-	if (!fresh)
-		return false;
-	for (size_t i = 0; i < old->origins.n; i++)
-		if (!origin_is_kept(a, old->origins.at[i], &fresh->origins))
-			return false;
-	return words_are_kept(&old->methods, &fresh->methods) &&
-	       headers_are_kept(&old->headers, fresh) && headers_are_kept(&old->declared, fresh) &&
-	       words_are_kept(&old->exposed, &fresh->exposed) &&
-	       (fresh->credentials || !old->credentials);
-}
-
-/* Compares what applies to the whole API: base path, title, CORS, credentials and transports. */
+/* Compares what applies to the whole API: base path, title, credentials and transports. */
 static void roots_compare(struct diff *d, const struct model *old, struct model *fresh)
 {
 	const struct place root = { .path = "", .at = d->fresh->root };
-	const struct place cors = setting_place(d->fresh_model, NULL, "x-wso2-cors");
 	const struct contract_api *was = &old->contract, *now = &fresh->contract;
 
 	settings_compare(d, NULL, NULL);
@@ -285,16 +228,6 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 				: arena_printf(d->fresh->a,
 					  "; to keep them, set spec.publishedVersion of the API to \"%.60s\"",
 					  old->version));
-	if (!cors_is_kept(d->fresh->a, was->traffic.cors, now->traffic.cors))
-		reader_refuse(d->fresh, "CorsNarrowed", cors,
-			"browsers lose an origin, a method, a header or their credentials");
-	if (was->traffic.cors && now->traffic.cors &&
-		was->traffic.cors->max_age_s != now->traffic.cors->max_age_s)
-		reader_warn(d->fresh, "BehaviorChanged", cors,
-			"maxAgeSeconds changed; check how long browsers may miss a later edit of cors");
-	if (now->traffic.cors && !was->traffic.cors)
-		reader_warn(d->fresh, "BehaviorChanged", cors,
-			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	/* auth_scheme is the word before the token in the header. Without one, tokens follow
 	 * "Bearer", so only the loss of another word breaks them. */
 	if (!str_eq(was->auth_header, now->auth_header))

@@ -360,38 +360,46 @@ void diff_fixed_response(
 			"changed; check that callers can cope with it");
 }
 
-/* Allows the further headers in which the operation accepts an API key. */
-static void key_headers_allow(struct arena *a, const struct toolkit_inputs *in,
-	const struct model_operation *op, struct contract_cors *cors)
+static void header_add(struct arena *a, struct vec *headers, const char *name)
+{
+	if (name && headers->n < CONTRACT_MAX_CORS && !vec_has_str(headers, name))
+		vec_add(a, headers, arena_dup(a, name));
+}
+
+/* Adds the further headers in which the operation accepts an API key. */
+static void key_headers_add(struct arena *a, const struct toolkit_inputs *in,
+	const struct model_operation *op, struct vec *headers)
 {
 	bool takes_keys = false;
 
-	if (!cors || op->key_locations.n == 0)
+	if (op->key_locations.n == 0)
 		return;
 	vec_foreach (const struct model_name *, n, &op->security->names)
 		takes_keys |= security_is_key(security_named(a, in, n));
 	vec_foreach (const struct model_name *, scheme, &op->key_locations)
 		if (takes_keys && scheme->in == KEY_IN_HEADER)
-			cors_allow_credentials_in(a, cors, scheme->place_name);
+			header_add(a, headers, scheme->place_name);
 }
 
 void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m)
 {
 	const struct vec lists = model_security_lists(a, m, true);
+	struct vec headers = { 0 };
 
-	cors_allow_credentials_in(a, m->contract.traffic.cors, m->contract.auth_header);
+	header_add(a, &headers, m->contract.auth_header);
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			key_headers_allow(a, in, op, m->contract.traffic.cors);
+			key_headers_add(a, in, op, &headers);
 	vec_foreach (const struct model_security *, list, &lists)
 		vec_foreach (const struct model_name *, n, &list->names) {
 			const struct toolkit_security *s = security_named(a, in, n);
 			const bool is_key = s ? security_is_key(s) : str_eq(n->scheme, "apiKey");
 
 			if (is_key && str_empty(n->place_name))
-				cors_allow_credentials_in(a, m->contract.traffic.cors, "api_key");
+				header_add(a, &headers, "api_key");
 			else if (is_key && n->in == KEY_IN_HEADER)
-				cors_allow_credentials_in(
-					a, m->contract.traffic.cors, n->place_name);
+				header_add(a, &headers, n->place_name);
 		}
+	vec_foreach (const char *, header, &headers)
+		cors_allow_credentials_in(m, header);
 }

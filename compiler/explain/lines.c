@@ -442,6 +442,13 @@ void describe_both_levels(const struct line_writer *w, const struct setting_row 
 	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
 }
 
+void describe_nearest_level(const struct line_writer *w, const struct setting_row *row)
+{
+	const struct merged own = setting_merge(w->subject->m, w->subject->op, row);
+
+	parts_add(w, row, "", own.value ? own : setting_merge(w->subject->m, NULL, row), NULL);
+}
+
 void describe_headers(const struct line_writer *w, const struct setting_row *row)
 {
 	const struct header_rules *rules = w->subject->compiled->traffic->request_headers;

@@ -29,6 +29,9 @@ void describe_elsewhere(const struct line_writer *w, const struct setting_row *r
 /* Adds the API's value and the operation's, for a setting of which both apply. */
 void describe_both_levels(const struct line_writer *w, const struct setting_row *row);
 
+/* Adds the operation's value or else the API's, for a setting that a rule replaces as a whole. */
+void describe_nearest_level(const struct line_writer *w, const struct setting_row *row);
+
 /* The rows of single settings name these functions. */
 void describe_timeout(const struct line_writer *w, const struct setting_row *row);
 void describe_retries(const struct line_writer *w, const struct setting_row *row);

@@ -4,10 +4,12 @@
 #include "compiler/setting/headers.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rate_limits.h"
+#include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/external/authorization.h"
+#include "gateway/core/cors.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
@@ -142,6 +144,33 @@ static const char *claim_lacking(const struct guard_pair *p)
 			    &p->lax->contract.claims, &(struct claim_rules){ &needed->at[i], 1 }))
 			return named(p, "claim", needed->at[i].name);
 	return NULL;
+}
+
+static bool cookie_is_read(struct model *m, const struct model_operation *op)
+{
+	if (op->contract.sign_in == SIGN_IN_REQUIRED)
+		return true;
+	return m->contract.token_cookie && model_checks_credentials(op) &&
+	       (op->contract.identifies_callers || security_is_required(m, op));
+}
+
+/* Compares the origins whose pages may send a token's cookie or use a sign-in, if a rule sets those
+ * of either operation. Whatever a policy adds is left out, because it must not make an API invalid.
+ */
+static const char *cookie_origins_lacking(const struct guard_pair *p)
+{
+	const struct contract_operation *strict = &p->strict->contract, *lax = &p->lax->contract;
+
+	if (!strict->traffic->replaces_cors && !lax->traffic->replaces_cors)
+		return NULL;
+	if (!cookie_is_read(p->strict_model, p->strict) || !cookie_is_read(p->lax_model, p->lax) ||
+		!setting_nearest_place(p->lax_model, p->lax, "x-wso2-cors").at)
+		return NULL;
+	const char *origin =
+		cors_find_further_credentials(operation_cors(&p->lax_model->contract, lax),
+			operation_cors(&p->strict_model->contract, strict));
+
+	return origin ? named(p, "ban on cookies from", origin) : NULL;
 }
 
 static const char *tool_exclusion_lacking(const struct guard_pair *p)
@@ -365,6 +394,7 @@ static const struct guard_advice set_claims = { "claims", "{NAME: [VALUE]}", "{}
 static const struct guard_advice set_ranges = { "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" };
 static const struct guard_advice set_respond = { "respond", "{status: STATUS}", "{}" };
 static const struct guard_advice set_headers = { "headers", "{request: {…}}", "{}" };
+static const struct guard_advice set_cors = { "cors", "{allowOrigins: [ORIGIN]}", "{allowOrigins: [ORIGIN], allowCredentials: true}" };
 static const struct guard_advice set_limits = { "rateLimits", "[NAME]", "[]" };
 
 static const struct guard guards[] = {
@@ -382,6 +412,7 @@ static const struct guard guards[] = {
 	{ scheme_lacking, "accept other credentials", CREDENTIALS | GUARD_IN_SECURITY, .key = "security", .advice = &set_security },
 	{ claim_lacking, "admit callers with other claims", CREDENTIALS | GUARD_WARNS, .field = "claims", .advice = &set_claims },
 	{ further_credentials_lacking, "need only a client certificate", CREDENTIALS, .key = "x-wso2-application-security", .binding = "security", .advice = &set_security },
+	{ cookie_origins_lacking, "accept cookies from other origins", ACCESS | GUARD_WARNS, .field = "cors", .advice = &set_cors },
 	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
 	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
 	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },

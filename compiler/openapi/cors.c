@@ -23,22 +23,34 @@ static const char *const default_headers[] = { "authorization", "Access-Control-
 
 typedef bool word_fn(struct reader *r, struct place p, const char *word);
 
+/* Returns whether the host, which follows "://", ends in a port. An IPv6 address has brackets. */
+static bool host_has_port(const char *host)
+{
+	const char *colon = strrchr(host, ':');
+
+	return colon && !strchr(colon, ']');
+}
+
 static bool is_origin(struct reader *r, struct place p, const char *word)
 {
-	const char *host = strstr(word, "://");
+	const bool has_any_port = cors_origin_has_any_port(word);
+	const char *origin =
+		has_any_port ? arena_dupn(r->a, word, strlen(word) - strlen(":*")) : word;
+	const char *host = strstr(origin, "://");
 
 	if (strpbrk(word, " ,\t"))
 		return reader_refuse(r, "InvalidCors", p,
 			"\"%.100s\" is not an origin, expected one such as \"https://shop.example\" or \"*\"",
 			word);
 	if (!str_eq(word, "*") && !str_eq(word, "null") &&
-		(!host || host == word || !host[3] || strpbrk(host + 3, "/?#")))
+		(!host || host == origin || !host[3] || strpbrk(host + 3, "/?#") ||
+			(has_any_port && host_has_port(host + 3))))
 		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" matches no browser's Origin header: write scheme://host[:port], as in \"https://shop.example\"",
 			word);
-	else if (host && strchr(word, '*') && !cors_origin_is_wildcard(word))
+	else if (host && strchr(origin, '*') && !cors_origin_is_wildcard(word))
 		reader_warn(r, "InvalidCors", p,
-			"\"%.100s\" is compared literally and matches no browser's Origin header: write * only as the first label, as in \"https://*.shop.example\"",
+			"\"%.100s\" is compared literally and matches no browser's Origin header: write * only as the first label or as the port, as in \"https://*.shop.example\"",
 			word);
 	else if (strpbrk(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") ||
 		 (str_starts(word, "https:") && str_ends(word, ":443")) ||
@@ -249,7 +261,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	return is_on ? c : NULL;
 }
 
-void cors_allow_credentials_in(struct arena *a, struct contract_cors *c, const char *header)
+static void default_header_add(struct arena *a, struct contract_cors *c, const char *header)
 {
 	const char **all;
 
@@ -265,6 +277,20 @@ void cors_allow_credentials_in(struct arena *a, struct contract_cors *c, const c
 	c->headers.at = all;
 }
 
+/* Returns the settings that a rule or route gives the operation, or NULL. */
+static struct contract_cors *own_cors(const struct model_operation *op)
+{
+	return op->contract.traffic->replaces_cors ? op->contract.traffic->cors : NULL;
+}
+
+void cors_allow_credentials_in(struct model *m, const char *header)
+{
+	default_header_add(m->reader.a, m->contract.traffic.cors, header);
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			default_header_add(m->reader.a, own_cors(op), header);
+}
+
 static void header_parameters_collect(
 	struct arena *a, const struct model_operation *op, struct vec *names)
 {
@@ -276,17 +302,29 @@ static void header_parameters_collect(
 		header_parameters_collect(a, twin, names);
 }
 
-void cors_allow_declared_headers(struct model *m)
+static void declared_headers_set(
+	struct reader *r, struct contract_cors *c, const struct vec *operations)
 {
-	struct contract_cors *c = m->contract.traffic.cors;
 	struct vec names = { 0 };
 
 	if (!c || !c->has_default_headers)
 		return;
+	vec_foreach (const struct model_operation *, op, operations)
+		header_parameters_collect(r->a, op, &names);
+	keep(r, (const char **)(uintptr_t)names.at, names.n, &c->declared);
+}
+
+void cors_allow_declared_headers(struct model *m)
+{
+	struct vec all = { 0 };
+
 	vec_foreach (const struct model_path *, p, &m->paths)
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			header_parameters_collect(m->reader.a, op, &names);
-	keep(&m->reader, (const char **)(uintptr_t)names.at, names.n, &c->declared);
+		vec_foreach (void *, op, &p->operations) {
+			declared_headers_set(
+				&m->reader, own_cors(op), &(struct vec){ .at = &op, .n = 1 });
+			vec_add(m->reader.a, &all, op);
+		}
+	declared_headers_set(&m->reader, m->contract.traffic.cors, &all);
 }
 
 struct json *cors_as_field(struct reader *r, struct place p)

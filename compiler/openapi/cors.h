@@ -1,4 +1,4 @@
-/* Reads the extension x-wso2-cors. */
+/* Reads the extension x-wso2-cors and the field `cors`. */
 #ifndef COMPILER_OPENAPI_CORS_H
 #define COMPILER_OPENAPI_CORS_H
 
@@ -12,11 +12,12 @@ struct contract_cors *cors_of(struct reader *r, struct place p);
 /* Converts x-wso2-cors to the form of spec.cors. The result is JSON false if CORS is disabled. */
 struct json *cors_as_field(struct reader *r, struct place p);
 
-/* Adds a header that carries credentials to the default of allowHeaders. A list that the user wrote
- * is unchanged. c and header may be NULL. */
-void cors_allow_credentials_in(struct arena *a, struct contract_cors *c, const char *header);
+/* Adds a header that carries credentials to the default of allowHeaders, for the API and for its
+ * operations. A list that the user wrote is unchanged. The header may be NULL. */
+void cors_allow_credentials_in(struct model *m, const char *header);
 
-/* Allows the header parameters of the model's operations, unless its `cors` lists the headers. */
+/* Adds header parameters to the default of allowHeaders: those of all operations for the API's
+ * `cors`, and an operation's own for that of a rule. */
 void cors_allow_declared_headers(struct model *m);
 
 #endif

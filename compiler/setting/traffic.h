@@ -14,6 +14,7 @@ void traffic_read_error_body(const struct setting *s);
 void traffic_read_timeout(const struct setting *s);
 void traffic_read_retries(const struct setting *s);
 void traffic_read_body_size(const struct setting *s);
+void traffic_read_cors(const struct setting *s);
 void traffic_read_cache(const struct setting *s);
 void traffic_read_redirects(const struct setting *s);
 

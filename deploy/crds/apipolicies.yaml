@@ -200,8 +200,8 @@ spec:
                       type: object
                       description: Defines which web pages may call the API. Replaces x-wso2-cors.
                       required: [allowOrigins]
-                      properties:
-                        allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, or * for any origin."}
+                      properties: &cors
+                        allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, http://localhost:* for any port, or * for any origin."}
                         allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
                         allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type, the headers that carry the API's credentials, and the document's header parameters."}
                         allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}

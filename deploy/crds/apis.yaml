@@ -274,8 +274,8 @@ spec:
                   type: object
                   description: Defines which web pages may call the API. Replaces x-wso2-cors.
                   required: [allowOrigins]
-                  properties:
-                    allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, or * for any origin."}
+                  properties: &cors
+                    allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, http://localhost:* for any port, or * for any origin."}
                     allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
                     allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type, the headers that carry the API's credentials, and the document's header parameters."}
                     allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
@@ -440,6 +440,11 @@ spec:
                           requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
                           readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
+                      cors:
+                        type: object
+                        description: >-
+                          Replaces the whole of spec.cors, and has the same fields. An empty value leaves CORS to the backend.
+                        properties: *cors
                       responseCache:
                         type: object
                         description: Caches responses to GET and HEAD for as long as the backend allows. Replaces x-wso2-response-cache.
@@ -491,7 +496,7 @@ spec:
                           The claims that a caller needs, each with its accepted values, as in {realm_access.roles: [admin]}.
                           Other callers get 403.
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
-                      rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately.}
+                      rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately unless the RateLimiting has countTogether.}
                       hidden: {type: boolean, description: "Hide the operation. Calls to it get 404, and the portal does not show it."}
                       backendPath: {type: string, maxLength: 4096, description: "The operation's path below the backend's URL, such as /orders/by-customer/{id}. The rule must match one operation. Defaults to the caller's path."}
                       tool:
@@ -503,6 +508,11 @@ spec:
                           enabled: {type: boolean, description: "Whether the operation is a tool. Defaults to true for GET, and to false for other methods."}
                           name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: The name of the tool. Defaults to the operationId.}
                           description: {type: string, description: The description of the tool. Defaults to the operation's summary and description.}
+                      cors:
+                        type: object
+                        description: >-
+                          Replaces the whole of spec.cors, and has the same fields. An empty value leaves CORS to the backend.
+                        properties: *cors
                       # make golden-update copies the other settings from the API's fields.
                       backends:
                         type: array

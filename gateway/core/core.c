@@ -154,18 +154,9 @@ static bool api_admits_source(const struct contract_api *api, const struct core_
 	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
 }
 
-/* The API's `cors` decides about these, not an operation of the document: browsers send no
- * credentials with them. */
-static bool is_preflight(const struct decision *d)
-{
-	struct span value;
-
-	return d->request->method == METHOD_OPTIONS && operation_cors(d->route.api, NULL) &&
-	       decision_header(d, "access-control-request-method", &value) > 0;
-}
-
 static bool target_is_clear(struct decision *d)
 {
+	enum method method = d->request->method;
 	const struct path_refusal *refusal;
 	const char *why;
 
@@ -180,9 +171,11 @@ static bool target_is_clear(struct decision *d)
 		route_merge_slashes(
 			d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
 	d->verdict->routed_path = d->target.sent;
-	if (d->route.path && d->route.path->is_route && !is_preflight(d))
-		route_fall_through(d->core->routes, &d->target, d->request->method, &d->route);
-	refusal = route_refusal(d->a, d->core->routes, &d->route, &d->target, d->request->method);
+	if (method == METHOD_OPTIONS)
+		method = preflight_route(d);
+	if (d->route.path && d->route.path->is_route && !d->answers_preflight)
+		route_fall_through(d->core->routes, &d->target, method, &d->route);
+	refusal = route_refusal(d->a, d->core->routes, &d->route, &d->target, method);
 	/* Only an address that may call the API learns about its settings. */
 	if (refusal)
 		return bad_path_refuse(
@@ -236,7 +229,7 @@ static bool operation_is_hidden(const struct decision *d)
 		return false;
 	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
 		method |= METHOD_GET;
-	return p->n_operations == 0 || (p->hidden & method && !is_preflight(d));
+	return p->n_operations == 0 || (p->hidden & method && !d->answers_preflight);
 }
 
 static bool path_exists(struct decision *d)
@@ -252,8 +245,9 @@ static bool path_exists(struct decision *d)
 		d->route.path = NULL;
 	d->verdict->api = d->route.api;
 	d->verdict->path = d->route.path;
-	if (d->route.api && operation_cors(d->route.api, NULL))
-		cors_simple(operation_cors(d->route.api, NULL), d->request, &d->verdict->cors);
+	if (d->route.api && operation_cors(d->route.api, d->announced))
+		cors_simple(
+			operation_cors(d->route.api, d->announced), d->request, &d->verdict->cors);
 	if (d->route.path)
 		return true;
 	if (relay_handle(d))
@@ -283,26 +277,25 @@ static struct span allowed(struct arena *a, unsigned int methods)
 
 static bool method_exists(struct decision *d)
 {
-	const struct contract_path *p = d->route.path;
-	enum method method = d->request->method;
-	bool preflight = is_preflight(d);
+	const enum method method = d->request->method;
+	const struct contract_operation *op =
+		d->answers_preflight ? NULL : path_operation(d->route.path, method);
 
-	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
-		method = METHOD_GET;
-	for (size_t i = 0; i < p->n_operations && !preflight; i++)
-		if (p->operations[i].method == method)
-			d->verdict->operation = &p->operations[i];
-	if (d->verdict->operation)
+	d->verdict->operation = op;
+	/* A preflight keeps the CORS of the call that it announces, and a tool call that of the MCP
+	 * endpoint. */
+	if (op && op->traffic->replaces_cors && !d->announced && !d->mcp)
+		cors_simple(operation_cors(d->route.api, op), d->request, &d->verdict->cors);
+	if (op)
 		return true;
 	const unsigned int methods = route_methods(d->core->routes, &d->target);
-	const struct contract_cors *cors = operation_cors(d->route.api, NULL);
 
-	if (method != METHOD_OPTIONS)
-		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
-	else
+	if (method == METHOD_OPTIONS) {
 		fault_text(200, "", d->verdict);
-	if (method == METHOD_OPTIONS && cors)
-		cors_preflight(d->a, cors, methods, d->request, d->verdict);
+		preflight_answer(d, methods);
+	} else {
+		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
+	}
 	d->verdict->allow = allowed(d->a, methods);
 	return false;
 }

@@ -40,8 +40,11 @@ bool cors_origin_is_wildcard(const char *origin)
 {
 	const char *host = strstr(origin, "://");
 
-	return host && host > origin && strchr(origin, '*') == host + 3 && host[4] == '.' &&
-	       host[5] && !strchr(".:", host[5]) && !strchr(host + 4, '*');
+	if (!host || host == origin || strchr(origin, '*') != host + 3 || host[4] != '.')
+		return false;
+	const char *second_star = strchr(host + 4, '*');
+
+	return host[5] && !strchr(".:", host[5]) && (!second_star || str_eq(second_star - 1, ":*"));
 }
 
 /* One or more labels of a host name, as browsers send them. */
@@ -60,17 +63,42 @@ static bool labels_are_valid(struct span s)
 	return before != '.';
 }
 
-bool cors_wildcard_matches(const char *wildcard, struct span origin)
+bool cors_origin_has_any_port(const char *origin)
 {
-	const size_t head = strcspn(wildcard, "*");
-	size_t tail;
+	return str_ends(origin, ":*") && strstr(origin, "://");
+}
 
-	if (!wildcard[head] || !cors_origin_is_wildcard(wildcard))
+static struct span origin_without_port(struct span origin)
+{
+	size_t n = origin.n;
+
+	while (n > 0 && isdigit((unsigned char)origin.at[n - 1]))
+		n--;
+	if (n > 0 && n < origin.n && origin.at[n - 1] == ':')
+		origin.n = n - 1;
+	return origin;
+}
+
+/* Returns whether a listed origin with "*" in its host or as its port stands for this origin. */
+static bool pattern_matches(const char *listed, struct span origin)
+{
+	const size_t head = strcspn(listed, "*");
+
+	if (!listed[head])
 		return false;
-	tail = strlen(wildcard + head + 1);
-	return origin.n > head + tail && memcmp(origin.at, wildcard, head) == 0 &&
-	       span_is(span_from(origin, origin.n - tail), wildcard + head + 1) &&
-	       labels_are_valid((struct span){ origin.at + head, origin.n - head - tail });
+	struct span pattern = span_of(listed);
+
+	if (cors_origin_has_any_port(listed)) {
+		pattern.n -= strlen(":*");
+		origin = origin_without_port(origin);
+	}
+	if (!cors_origin_is_wildcard(listed))
+		return origin.n == pattern.n && memcmp(origin.at, pattern.at, origin.n) == 0;
+	const struct span tail = span_from(pattern, head + 1);
+
+	return origin.n > head + tail.n && memcmp(origin.at, pattern.at, head) == 0 &&
+	       memcmp(origin.at + origin.n - tail.n, tail.at, tail.n) == 0 &&
+	       labels_are_valid((struct span){ origin.at + head, origin.n - head - tail.n });
 }
 
 static bool has(const struct contract_words *list, struct span s, bool ignore_case)
@@ -87,9 +115,50 @@ static bool origin_is_allowed(const struct contract_cors *c, struct span origin)
 	if (has(&c->origins, origin, false))
 		return true;
 	for (size_t i = 0; i < c->origins.n; i++)
-		if (cors_wildcard_matches(c->origins.at[i], origin))
+		if (pattern_matches(c->origins.at[i], origin))
 			return true;
 	return false;
+}
+
+/* Returns whether c allows all origins that a listed one stands for. One example is enough, in
+ * which each "*" becomes a label or port that nobody lists. */
+static bool origin_is_covered(const struct contract_cors *c, const char *listed)
+{
+	char example[MAX_ORIGIN];
+	const size_t n = strnlen(listed, sizeof(example));
+
+	for (size_t i = 0; i < n; i++)
+		example[i] = (char)tolower((unsigned char)listed[i]);
+	if (cors_origin_is_wildcard(listed))
+		example[strcspn(listed, "*")] = '_';
+	if (cors_origin_has_any_port(listed))
+		example[n - 1] = '0';
+	return has(&c->origins, span_of(listed), false) ||
+	       origin_is_allowed(c, (struct span){ example, n });
+}
+
+const char *cors_find_further_origin(
+	const struct contract_cors *c, const struct contract_cors *other)
+{
+	for (size_t i = 0; c && i < c->origins.n; i++)
+		if (!other || !origin_is_covered(other, c->origins.at[i]))
+			return c->origins.at[i];
+	return NULL;
+}
+
+const char *cors_find_further_credentials(
+	const struct contract_cors *c, const struct contract_cors *other)
+{
+	if (!c || !c->credentials || c == other)
+		return NULL;
+	return cors_find_further_origin(c, other && other->credentials ? other : NULL);
+}
+
+bool cors_allows_call(const struct contract_cors *c, const struct cors *granted, enum method method)
+{
+	return c && origin_is_allowed(c, granted->origin) &&
+	       (c->credentials || !granted->credentials) &&
+	       has(&c->methods, span_of(method_name(method)), false);
 }
 
 /* The only header of that name; empty when there is none, or more. */

@@ -1,6 +1,6 @@
 /* Cross-origin resource sharing: which web pages may read an API's answers.
  *
- * An API without `cors` says nothing about origins, its backends may. With it the gateway alone
+ * An operation without `cors` leaves origins to its backend. With it the gateway alone
  * answers: what a backend says about origins is replaced, on every answer, faults included. A
  * request from an origin that is not listed is served all the same, without these headers; keeping
  * the answer from the page is the browser's part.
@@ -15,10 +15,23 @@
 
 struct arena;
 
-/* A wildcard has "*." at the start of its host. That stands for one or more labels; scheme and port
- * must be equal. Any other text matches nothing here. */
+/* A wildcard has "*." at the start of its host, which stands for one or more labels. */
 bool cors_origin_is_wildcard(const char *origin);
-bool cors_wildcard_matches(const char *wildcard, struct span origin);
+
+/* Returns whether the origin ends in ":*", which stands for any port, including the default one. */
+bool cors_origin_has_any_port(const char *origin);
+
+/* Returns an entry of c's origins that stands for an origin which `other` does not allow, or NULL.
+ * The second function considers only calls with credentials. Both arguments may be NULL. */
+const char *cors_find_further_origin(
+	const struct contract_cors *c, const struct contract_cors *other);
+const char *cors_find_further_credentials(
+	const struct contract_cors *c, const struct contract_cors *other);
+
+/* Returns whether c, which may be NULL, allows the method for the origin and credentials of
+ * `granted`. */
+bool cors_allows_call(
+	const struct contract_cors *c, const struct cors *granted, enum method method);
 
 /* Sets the CORS headers of any response to the request. c is NULL if CORS is left to the backend.
  */
@@ -33,7 +46,7 @@ void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int
 bool cors_allows_header(const struct contract_cors *c, struct span name);
 
 /* Returns false if the request comes from a page whose origin is neither the API's own nor listed
- * with credentials. c is NULL for an API without `cors`. */
+ * with credentials. c is NULL for an operation without `cors`. */
 bool cors_admits_cookie(
 	struct arena *a, const struct contract_cors *c, const struct core_request *r);
 

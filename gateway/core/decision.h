@@ -54,6 +54,7 @@ struct decision {
 	const struct core_request *request;
 	struct target target;
 	struct route route;
+	const struct contract_operation *announced;  /* by a CORS preflight; may be NULL */
 	const struct contract_requirement *required; /* that is being tried */
 	struct span credentials;
 	struct token_parts parts;
@@ -64,6 +65,7 @@ struct decision {
 	const struct contract_issuer *issuer; /* NULL: not by a token */
 	size_t scheme;			      /* that knows the caller, if issuer is NULL */
 	bool is_opaque;			      /* a key manager knows the token */
+	bool answers_preflight; /* the request is a preflight that reaches no backend */
 	struct mcp_exchange *mcp;
 	struct verdict *verdict;
 };
@@ -123,7 +125,28 @@ static inline bool decision_reaches(const struct decision *d, const struct contr
  * OPTIONS. */
 bool decision_has_method(struct decision *d, enum method method, const char *allow);
 
+/* Returns the path's operation for the method, or NULL. GET also serves HEAD. */
+static inline const struct contract_operation *path_operation(
+	const struct contract_path *p, enum method method)
+{
+	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
+		method = METHOD_GET;
+	for (size_t i = 0; i < p->n_operations; i++)
+		if (p->operations[i].method == method)
+			return &p->operations[i];
+	return NULL;
+}
+
 /* ---- steps ---- */
+
+/* preflight.c. Finds the operation that an OPTIONS request announces, and decides whether the
+ * gateway answers. If it answers for a route, decision.route becomes that route. Returns the method
+ * whose rules apply to the path. */
+enum method preflight_route(struct decision *d);
+
+/* preflight.c. Sets the CORS headers for an OPTIONS request that no operation takes. `methods` are
+ * those of the path. */
+void preflight_answer(struct decision *d, unsigned int methods);
 
 bool client_is_known(struct decision *d); /* authenticate.c: by a certificate, if one is needed */
 

@@ -7,6 +7,7 @@
 #include "gateway/core/contract/stricter.h"
 
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/cors.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/str.h"
@@ -154,6 +155,20 @@ static bool sign_in_is_stricter(struct api_operation theirs, struct api_operatio
 	       our_use == SIGN_IN_SKIPPED;
 }
 
+static bool cookie_is_read(struct api_operation o)
+{
+	return o.operation->sign_in == SIGN_IN_REQUIRED ||
+	       (o.api->token_cookie && operation_checks_credentials(o.operation));
+}
+
+/* Returns whether a page may send its user's cookie to our operation, but not to theirs. */
+static bool cookie_origins_are_stricter(struct api_operation theirs, struct api_operation ours)
+{
+	return cookie_is_read(theirs) && cookie_is_read(ours) &&
+	       cors_find_further_credentials(operation_cors(ours.api, ours.operation),
+		       operation_cors(theirs.api, theirs.operation));
+}
+
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 {
 	const struct contract_api *api = theirs.api;
@@ -166,7 +181,7 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 		return true;
 	if (theirs.operation->fixed_response && !ours.operation->fixed_response)
 		return true;
-	return sign_in_is_stricter(theirs, ours) ||
+	return sign_in_is_stricter(theirs, ours) || cookie_origins_are_stricter(theirs, ours) ||
 	       !source_ranges_contain(
 		       theirs.operation->source_ranges, ours.operation->source_ranges) ||
 	       security_is_stricter(theirs.operation, ours.operation);

@@ -1,4 +1,4 @@
-"""The affinity cookie in Chromium, for a page of another site. The page is on localhost, and the gateway on 127.0.0.1."""
+"""CORS and the affinity cookie in Chromium. The page is on localhost, and the gateway on another site, 127.0.0.1."""
 import json
 import re
 import subprocess
@@ -19,6 +19,24 @@ for (let i = 0; i < 4; i++) {
   document.body.append(`port=${JSON.parse(request.responseText).port} `);
 }
 </script>"""
+CALLS = """<body><script>
+for (const [method, path] of [["GET", "/products"], ["DELETE", "/products"], ["DELETE", "/embed"], ["GET", "/other"]]) {
+  const request = new XMLHttpRequest();
+  request.open(method, "@GATEWAY@/a" + path, false);
+  request.setRequestHeader("Authorization", "none");
+  try { request.send(); } catch {}
+  document.body.append(`status=${request.status} `);
+}
+</script>"""
+
+
+def page_run(page, profile):
+    """Returns the page's HTML after its scripts have run."""
+    command = ["chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
+               "--disable-background-networking", "--ignore-certificate-errors",
+               "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
+               f"--user-data-dir={profile}", "--dump-dom", page]
+    return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
 
 
 @pytest.mark.story(variants=[("{name} with third-party cookies", 0), ("{name} without third-party cookies", 1)])
@@ -30,9 +48,21 @@ def a_cross_site_page_stays_on_its_backend(world, _, cookie_controls_mode):
         gateway = serve(world, OPEN + ANY, api={"sessionAffinity": {"cookie": "route"}, "backends": [{"url": url(b.port)} for b in backends],
                                                 "cors": {"allowOrigins": [origin], "allowCredentials": True}})
         page = origin + say(PAGE.replace("@GATEWAY@", f"https://127.0.0.1:{gateway.https}"), type="text/html")
-        command = ["chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--disable-background-networking",
-                   "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost", "--ignore-certificate-errors",
-                   f"--user-data-dir={profile}", "--dump-dom", page]
-        text = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
+        text = page_run(page, profile)
         assert re.findall(r"port=(\d+)", text) == [str(backends[0].port)] * 4, text
+    return gateway
+
+
+@pytest.mark.story
+def a_page_can_send_only_the_calls_whose_own_cors_allows_it(world, _):
+    origin = f"http://localhost:{world.backend.port}"
+    local = {"allowOrigins": ["http://localhost:*"], "maxAgeSeconds": 600}
+    rules = [{"match": match, "cors": local} for match in ("GET /products", "DELETE /embed")]
+    paths = "paths: {/products: {get: {}, delete: {}}, /embed: {delete: {}}, /other: {get: {}}}"
+    with running(Backend()) as backend:
+        gateway = serve(world, OPEN + paths, api={"cors": {"allowOrigins": ["https://shop.test"]}, "operations": rules,
+                                                  "backends": [{"url": url(backend.port)}]})
+        page = origin + say(CALLS.replace("@GATEWAY@", url(gateway.http)), type="text/html")
+        text = page_run(page, world.folder / "chromium-cors")
+        assert (re.findall(r"status=(\d+)", text), backend.requests) == (["200", "0", "200", "0"], 2), text
     return gateway

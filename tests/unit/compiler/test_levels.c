@@ -76,7 +76,7 @@ static void other_misplaced_names_get_their_place(void **state UNUSED)
 	assert_scan("/x: {x-apim-source-ranges: {}, get: {}}", "", "set sourceRanges in a rule");
 	assert_scan("/x: {get: {responses: {x-apim-source-ranges: {}}}}", "",
 		"check its indentation, and set sourceRanges in a rule");
-	assert_scan("/x: {get: {x-wso2-cors: {}}}", "",
+	assert_scan("/x: {get: {x-apim-errors: problem}}", "",
 		"move it to the root for the whole API, because");
 	assert_scan(
 		"/x: {get: {scopes: [a]}}", "", "is ignored in a document; set scopes in a rule");
@@ -84,7 +84,8 @@ static void other_misplaced_names_get_their_place(void **state UNUSED)
 		"set spec.basePath for the whole API");
 	assert_manifest(
 		KIND_API_POLICY, "{'retries':1}", "move it below spec.defaults or spec.overrides");
-	assert_manifest(KIND_SHARED_GATEWAY, "{'cors':{}}", "set spec.cors for the whole API");
+	assert_manifest(
+		KIND_SHARED_GATEWAY, "{'errors':'wso2'}", "set spec.errors for the whole API");
 	assert_manifest(KIND_API, "{'colour':1}", "check its spelling");
 }
 

@@ -23,6 +23,7 @@ static const struct {
 	{ "claims", "{'role':['a']}", "{}" },
 	{ "claims", "{'role':['a']}", "{'role':['a','b']}" },
 	{ "headers", "{'request':{'remove':['X-Role']}}", "{'request':{}}" },
+	{ "cors", "{}", "{'allowOrigins':['https://a.test'],'allowCredentials':true}" },
 	{ "rateLimits", "['a','b']", "['a']" },
 	{ "maxBodySize", "'1Ki'", "'1Mi'" },
 	{ "tool", "{'enabled':false}", "{'enabled':true}" },
@@ -43,9 +44,10 @@ static struct toolkit_document document_make(
 
 static const struct json *fields_make(struct arena *a, const char *rules)
 {
-	return json_format(
-		a, arena_printf(a, "{'security':['s'],'mcp':{'enabled':true},'operations':[%s]}",
-			   rules));
+	return json_format(a,
+		arena_printf(a,
+			"{'security':['s'],'tokenFrom':{'cookie':'id'},'mcp':{'enabled':true},'operations':[%s]}",
+			rules));
 }
 
 static void change_check(const char *rules, const char *before, const char *after, bool is_refused)

@@ -69,6 +69,8 @@ static const struct variant sign_ins[] = {
 	{ .rule = "signIn: true" },
 	{ .rule = "signIn: false" },
 	{ .rule = "open: true, signIn: false" },
+	{ .rule = "signIn: true, cors: {allowOrigins: ['https://a.test'], allowCredentials: true}" },
+	{ .rule = "signIn: true, cors: {allowOrigins: ['https://a.test']}" },
 };
 
 /* The effects of the rows that the gateway's comparison may miss. */

@@ -72,6 +72,7 @@ static const char *const values[][4] = {
 	{ "retries", "1", "2", "" },
 	{ "retryOn", "[502]", "[503]", "" },
 	{ "headers", "{request: {set: {A: a}}}", "{request: {set: {A: b}}}", "" },
+	{ "cors", "{allowOrigins: ['*']}", "{}", "" },
 	{ "responseCache", "{maxSeconds: 1}", "{maxSeconds: 2}", "" },
 	{ "compression", "true", "false", "" },
 	{ "forwardToken", "true", "false", "" },

@@ -216,6 +216,9 @@ static void members_add(
 	for (const char *c = json_get_str(schema, "description"); *c; c++)
 		str_addf(s, *c == '*' ? "\\%c" : "%c", *c);
 	str_add(s, " |\n");
+	if (original && original != schema && json_get(schema, "properties") &&
+		json_equal(json_get(original, "properties"), json_get(schema, "properties")))
+		return;
 	json_foreach (member, json_get(items ? items : schema, "properties"))
 		members_add(s,
 			arena_printf(
