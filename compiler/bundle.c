@@ -387,6 +387,18 @@ static const char *security_of_version_9(struct arena *a, const struct toolkit_i
 	return NULL;
 }
 
+/* Older images would give each route its own counter. */
+static const char *limit_of_version_10(struct arena *a, const struct toolkit_inputs *in)
+{
+	if (!in->policies)
+		return NULL;
+	vec_foreach (const struct policy *, p, &in->policies->lists[POLICY_RESOURCE])
+		if (p->counting == POLICY_COUNTS_TOGETHER)
+			return arena_printf(
+				a, "spec.countTogether of RateLimiting \"%s\"", p->name);
+	return NULL;
+}
+
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
@@ -402,6 +414,7 @@ struct stage_need stage_need_of(
 	stage_need_raise(
 		&need, 10, in->settings.redirects_http ? "spec.service.redirectHTTP" : NULL);
 	stage_need_raise(&need, 10, in->settings.forwards_health ? "a route for /health" : NULL);
+	stage_need_raise(&need, 10, limit_of_version_10(a, in));
 	return need;
 }
 

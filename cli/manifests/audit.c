@@ -280,6 +280,15 @@ static void route_note(struct arena *a, const struct explained *x, struct json *
 				is_unvalidated ? ", which is not validated" : ""));
 }
 
+static void shared_counters_note(struct arena *a, const struct tiers *limits, struct json *notes)
+{
+	for (size_t i = 0; i < limits->n; i++)
+		if (limits->at[i].limit->counts_together)
+			json_add_str(a, notes,
+				arena_printf(a, "RateLimiting %s is counted together",
+					limits->at[i].name));
+}
+
 /* Returns the document's state in the portal, or "" if the API's status has none. */
 static const char *state_find(const struct inputs *in, const char *base_path)
 {
@@ -299,6 +308,8 @@ void audit_extend(void *arg, const struct explained *subject, struct json *opera
 	if (!audit->core)
 		core_load(audit, subject->contract);
 	route_note(a, subject, cells.notes);
+	if (subject->compiled)
+		shared_counters_note(a, &subject->compiled->rate_limits, cells.notes);
 	if (subject->compiled && !operation_lacks_sign_in(subject->api, subject->compiled)) {
 		json_foreach (name, json_get(operation, "securities"))
 			security_add(audit, subject, json_str(name), &cells);

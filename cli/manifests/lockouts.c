@@ -127,6 +127,21 @@ static void overrides_compare(const struct limit_pair *l, const struct policy *v
 	}
 }
 
+static void counting_compare(const struct limit_pair *l)
+{
+	const bool was_together = l->old->counting == POLICY_COUNTS_TOGETHER;
+	const bool is_together = l->fresh->counting == POLICY_COUNTS_TOGETHER;
+	const struct place p =
+		object_place(l->r->a, "RateLimiting", l->fresh->name, "spec.countTogether");
+
+	if (is_together && !was_together)
+		reader_warn(l->r, "LimitLowered", p,
+			"is true now, so the routes and operations that name the limit share one counter; check that they stay below the limit together");
+	if (was_together && !is_together)
+		reader_warn(l->r, "BehaviorChanged", p,
+			"is no longer true, so each route and operation admits the whole limit; check that the backend can take that");
+}
+
 static void limit_compare(const struct limit_pair *l)
 {
 	if (!l->fresh || l->fresh->over_quota)
@@ -136,6 +151,7 @@ static void limit_compare(const struct limit_pair *l)
 	amounts_compare(l, "cost", l->old->cost, l->fresh->cost);
 	overrides_compare(l, l->old);
 	overrides_compare(l, l->fresh);
+	counting_compare(l);
 	if (l->old->per != POLICY_PER_NOTHING && l->fresh->per == POLICY_PER_NOTHING)
 		reader_warn(l->r, "LimitLowered",
 			object_place(l->r->a, "RateLimiting", l->fresh->name, "spec.per"),

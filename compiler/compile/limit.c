@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "compiler/openapi/model.h"
+#include "compiler/setting/rate_limits.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -88,6 +89,7 @@ static void add(struct arena *a, struct limits *l, enum policy_list list, const 
 		.over_quota = p->over_quota,
 		.bytes = p->cost > 0 ? p->cost : p->bytes,
 		.counts_cost = p->cost > 0,
+		.counts_together = p->counting == POLICY_COUNTS_TOGETHER,
 		.header = str_lower(a, p->header),
 		.header_value = p->header_value,
 		.address_first = p->address_first,
@@ -185,6 +187,42 @@ void limits_resolve(const struct limits *l, struct tiers *list)
 {
 	for (size_t i = 0; i < list->n; i++)
 		list->at[i].limit = limits_find(l, LIMIT_RESOURCE, list->at[i].name);
+}
+
+/* Returns the number of routes with an operation that lists the limit. */
+static size_t routes_count(struct arena *a, const struct model *m, const char *limit)
+{
+	struct vec routes = { 0 };
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->route && rate_limits_contain(&op->contract.rate_limits, limit) &&
+				!vec_has_str(&routes, op->route->name))
+				vec_add(a, &routes, arena_dup(a, op->route->name));
+	return routes.n;
+}
+
+void limits_note_separate_counters(struct model *m, const struct policies *p)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct policies built_in;
+
+	if (!p)
+		return;
+	policies_defaults(a, &built_in);
+	vec_foreach (const struct policy *, limit, &p->lists[POLICY_RESOURCE]) {
+		if (limit->counting != POLICY_COUNTING_UNSET ||
+			policies_get(&built_in, POLICY_RESOURCE, limit->name))
+			continue;
+		const size_t n = routes_count(a, m, limit->name);
+
+		if (n > 1)
+			reader_note(&m->reader, place_get(&m->reader, m->fields, "routes"),
+				arena_printf(a,
+					"%zu routes name RateLimiting \"%.253s\", and each has its own counter; "
+					"set countTogether in that object to true for one counter, or to false to keep them apart",
+					n, limit->name));
+	}
 }
 
 /* Returns whether the namespace has left this subscription tier as it is built in. */

@@ -28,4 +28,8 @@ void limits_resolve(const struct limits *l, struct tiers *list);
 void limits_drop_built_in(
 	struct arena *a, const struct policies *p, const struct model *m, struct contract_api *api);
 
+/* Adds a note for each RateLimiting without countTogether that several routes name, because its
+ * author may expect one counter. p may be NULL. */
+void limits_note_separate_counters(struct model *m, const struct policies *p);
+
 #endif

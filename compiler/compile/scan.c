@@ -5,6 +5,7 @@
 #include "compiler/compile/conflicts.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/forward_token.h"
+#include "compiler/compile/limit.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
@@ -233,6 +234,7 @@ void toolkit_check_inputs(
 		health_routes_check(&in->settings, m);
 		preflights_note(m);
 		forward_token_check(in, m);
+		limits_note_separate_counters(m, in->policies);
 	}
 	if (ret->diagnostics.errors > 0)
 		return;

@@ -433,7 +433,12 @@ void describe_sign_in(const struct line_writer *w, const struct setting_row *row
 
 const char *describe_limit(const struct line_writer *w, const char *name)
 {
-	return limit_text(w, POLICY_RESOURCE, name);
+	const struct policy *p = policies_get(w->subject->limits, POLICY_RESOURCE, name);
+	const char *text = limit_text(w, POLICY_RESOURCE, name);
+
+	if (p && p->counting == POLICY_COUNTS_TOGETHER)
+		return text_join(w->a, text, ", ", "counted together");
+	return text;
 }
 
 void describe_both_levels(const struct line_writer *w, const struct setting_row *row)

@@ -169,7 +169,7 @@ const char *obstacle_of_limits(const struct rule_use *use)
 		return NULL;
 	return "it clears no limit of an earlier rule, and the API's limit still applies; "
 	       "to exempt an operation, set spec.rateLimits: [] and move the limit to a first rule for \"*\", "
-	       "but note that limits in rules count each operation separately";
+	       "but note that limits in rules count each operation separately, unless the RateLimiting has countTogether";
 }
 
 const char *obstacle_of_ranges(const struct rule_use *use)

@@ -115,6 +115,11 @@ spec:
                         minimum: 1
                         maximum: 100000000000000
                         description: The cost allowed per period for this value. Replaces cost.limit.
+                countTogether:
+                  type: boolean
+                  description: >-
+                    Whether all routes and operations of a document that name this limit in rateLimits share one counter.
+                    Requires type advance. Defaults to false, which gives each its own counter.
                 stopOnQuotaReach:
                   type: boolean
                   description: Whether calls over the limit are refused. If false, they are only counted. Defaults to true.

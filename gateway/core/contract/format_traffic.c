@@ -97,6 +97,7 @@ static const struct row limit_rows[] = {
 	{ "overQuota", ROW_FLAG, ONE(over_quota), REQUIRED },
 	{ "bytes", ROW_NUMBER, ONE(bytes), RANGE(1, INT64_MAX) },
 	{ "countsCost", ROW_FLAG, ONE(counts_cost) },
+	{ "countsTogether", ROW_FLAG, ONE(counts_together) },
 	{ "header", ROW_TEXT, ONE(header), A_HEADER },
 	{ "headerValue", ROW_TEXT, ONE(header_value) },
 	{ "addressFirst", ROW_TEXT, ONE(address_first) },

@@ -56,8 +56,9 @@ struct limit {
 	int64_t bytes; /* received and sent; 0: any amount */
 	int64_t unit_s;
 	int64_t units;
-	bool over_quota;  /* counted, never refused */
-	bool counts_cost; /* `bytes` is a cost, here and in the counters (ADR 183) */
+	bool over_quota;      /* counted, never refused */
+	bool counts_cost;     /* `bytes` is a cost, here and in the counters (ADR 183) */
+	bool counts_together; /* all lists of one API that name it share its counters */
 
 	const char *header;	  /* in lower case; NULL: no condition */
 	const char *header_value; /* NULL: any */

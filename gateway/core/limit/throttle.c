@@ -45,6 +45,7 @@ enum level {
 	LEVEL_APPLICATION = 'p',
 	LEVEL_ADDRESS = 'i',
 	LEVEL_LISTED = 'l',
+	LEVEL_TOGETHER = 't',
 	LEVEL_USER = 'u',
 };
 
@@ -282,12 +283,31 @@ static const struct limit *without_end(struct arena *a, const struct limit *limi
 	return copy;
 }
 
+/* Adds a limit with countTogether. Its key has no path, so that edits of routes keep the count. A
+ * call counts once, even if both the API and the operation list the limit. */
+static void add_together(const struct limit *limit, bool is_of_operation, struct levels *l)
+{
+	const struct tiers *of_api = &l->verdict->api->rate_limits;
+	struct span texts[2 + PER_TEXTS] = { l->document, span_of(limit->name) };
+
+	for (size_t i = 0; is_of_operation && i < of_api->n; i++)
+		if (of_api->at[i].limit == limit)
+			return;
+	add_resource(l, is_of_operation ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
+		LEVEL_TOGETHER, texts, 2);
+}
+
 /* template and method: of the operation, or "" for the API's list. */
 static void add_listed(
 	const struct tiers *list, const char *template, const char *method, struct levels *l)
 {
 	for (size_t i = 0; i < list->n; i++) {
 		const struct limit *limit = list->at[i].limit;
+
+		if (limit->counts_together) {
+			add_together(limit, *template != '\0', l);
+			continue;
+		}
 		struct span texts[4 + PER_TEXTS] = { l->document, path_text(l, template),
 			span_of(method), span_of(limit->name) };
 

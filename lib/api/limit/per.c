@@ -126,11 +126,26 @@ static void overrides_read(
 	}
 }
 
+static void counting_read(struct findings *f, const char *path, const struct json *from,
+	enum policy_list list, struct policy *ret)
+{
+	static const struct field field = { "countTogether", 0, FIELD_BOOL, 0, 0, 0 };
+	bool is_together = false;
+
+	fields_read(f, path, from, &field, 1, &is_together);
+	ret->counting = is_together ? POLICY_COUNTS_TOGETHER : POLICY_COUNTS_APART;
+	if (is_together && (list == POLICY_APPLICATION || list == POLICY_SUBSCRIPTION))
+		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "countTogether"),
+			"needs type advance, because the other types count all operations together already; change the type, or remove countTogether");
+}
+
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,
 	struct policy *ret)
 {
 	const bool has_per = field_given(from, "per");
 
+	if (field_given(from, "countTogether"))
+		counting_read(f, path, from, list, ret);
 	if (has_per)
 		subject_read(f, field_path(f, path, "per"), json_get(from, "per"), ret);
 	if (has_per && (list == POLICY_APPLICATION || list == POLICY_SUBSCRIPTION))
@@ -151,6 +166,8 @@ void per_put(struct arena *a, const struct policy *p, struct json *to)
 {
 	struct json *list;
 
+	if (p->counting != POLICY_COUNTING_UNSET)
+		json_set_bool(a, to, "countTogether", p->counting == POLICY_COUNTS_TOGETHER);
 	if (p->per == POLICY_PER_ADDRESS)
 		json_set_bool(a, json_sub(a, to, "per"), "address", true);
 	else if (p->per != POLICY_PER_NOTHING)

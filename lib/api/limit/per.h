@@ -1,7 +1,8 @@
-/* The fields of a RateLimiting or of policies.yaml that give each caller its own counter:
+/* The fields of a RateLimiting or of policies.yaml that decide which calls share a counter:
  *
  *   per: {claim: sub}                  or {header: X-Tenant}, or {address: true}
  *   overrides: [{value: customer-42, limit: 1000}]
+ *   countTogether: true
  */
 #ifndef LIB_API_LIMIT_PER_H
 #define LIB_API_LIMIT_PER_H
@@ -9,12 +10,12 @@
 #include "lib/api/field.h"
 #include "lib/api/limit/policy.h"
 
-/* Reads the members "per" and "overrides" of an object. `list` is the type of the policy, which
- * decides whether "per" is allowed. Pass POLICY_LISTS if the type is unknown. */
+/* Reads the members above from an object. `list` is the type of the policy, which
+ * decides whether they are allowed. Pass POLICY_LISTS if the type is unknown. */
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,
 	struct policy *ret);
 
-/* Writes the members "per" and "overrides" into an object. */
+/* Writes those members into an object. */
 void per_put(struct arena *a, const struct policy *p, struct json *to);
 
 /* The field table of RateLimiting includes these. */

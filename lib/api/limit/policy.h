@@ -23,6 +23,13 @@ enum policy_per {
 	POLICY_PER_ADDRESS,
 };
 
+/* The field countTogether: whether the operations that list a limit share its counters. */
+enum policy_counting {
+	POLICY_COUNTING_UNSET, /* counts apart, but the author may not expect that */
+	POLICY_COUNTS_APART,
+	POLICY_COUNTS_TOGETHER,
+};
+
 struct policy_override {
 	const char *value;
 	int64_t count;
@@ -52,6 +59,8 @@ struct policy {
 	const char *per_name; /* the name of the claim or header */
 	struct policy_override *overrides;
 	size_t n_overrides;
+
+	enum policy_counting counting;
 };
 
 #endif

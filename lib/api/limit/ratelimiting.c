@@ -16,6 +16,7 @@ struct written {
 	int64_t unit_time;
 	int64_t count;
 	bool stop;
+	bool is_together; /* per_read reads it */
 };
 
 /* clang-format off */
@@ -27,6 +28,7 @@ const struct spec_field rate_limiting_fields[] = {
 	SPEC_FIELD("requestCount.limit", count, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
 	SPEC_GROUP("per.", EFFECT_IN_PLACE, TENANTS_ALLOWED, per_fields),
 	SPEC_GROUP("overrides[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, override_fields),
+	SPEC_FIELD("countTogether", is_together, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_BOOL, FIELD_BY_HAND),
 	SPEC_GROUP("bandwidth.", EFFECT_IN_PLACE, TENANTS_ALLOWED, bandwidth_fields),
 	SPEC_GROUP("cost.", EFFECT_IN_PLACE, TENANTS_ALLOWED, cost_fields),
 	SPEC_GROUP("conditions.headerCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, header_fields),

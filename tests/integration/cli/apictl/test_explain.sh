@@ -184,7 +184,9 @@ csv_has_all_operations_and_names_what_it_cannot_read() {
 	k apply -n hr -f - <<END
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay,
  backends: [{url: "http://app"}], security: [jobs, absent], operations: [{match: "tag:admin", claims: {"=a": ['b,"c']}},
- {match: delete_user, security: [jobs], sourceRanges: {allow: [10.3.0.0/16]}, respond: {status: 410}}]}}
+ {match: delete_user, security: [jobs], sourceRanges: {allow: [10.3.0.0/16]}, respond: {status: 410}, cors: {}, rateLimits: [few]}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: few}, spec: {type: advance, requestCount: {limit: 5}, unitTime: 1, timeUnit: min, countTogether: true}}
 ---
 {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: [{name: nightly, scopes: [write], claims: {"=a": 'b,"c'}, keySha256: ["$(printf %064d 1)"]}]}}
 END
@@ -196,6 +198,8 @@ END
 	says '"/pay/users/{id}","false","jobs",' cat "$TMP/csv"
 	says 'sourceRanges allow: 10.3.0.0/16' cat "$TMP/csv"
 	says 'respond status: 410' cat "$TMP/csv"
+	says 'cors {}' cat "$TMP/csv"
+	says 'RateLimiting few is counted together' cat "$TMP/csv"
 	says 'cannot read the issuers and consumers of Security absent' cat "$TMP/csv"
 	k create clusterrole lister --verb=list --resource=apis.wso2.com
 	k create clusterrolebinding lister --clusterrole=lister --serviceaccount=default:author

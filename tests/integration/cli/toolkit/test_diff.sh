@@ -120,6 +120,38 @@ END
 	fails_with 1 'RateLimiting per-user, calls: allows 600 in 1 min instead of any number' toolkit diff new.yaml old.yaml --strict
 }
 
+test_a_limit_of_several_routes_is_noted_explained_and_compared() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >old.yaml <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: shop}
+spec:
+  backends: [{url: "http://web"}]
+  routes:
+    - {path: /login/*, open: true, rateLimits: [sign-ins, 10kPerMin]}
+    - {path: /reset/*, open: true, rateLimits: [sign-ins, 10kPerMin]}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: sign-ins}
+spec: {type: advance, requestCount: {limit: 5}, unitTime: 1, timeUnit: min}
+END
+	toolkit check old.yaml --strict 2>&1 | grep -c 'routes name RateLimiting' | grep -x 1
+	toolkit check old.yaml 2>&1 | grep '2 routes name RateLimiting "sign-ins", and each has its own counter'
+	for edit in '/reset/d' 's/min}/min, countTogether: false}/' 's/min}/min, countTogether: true}/'; do
+		sed "$edit" old.yaml >edited.yaml
+		toolkit check edited.yaml --strict >checked.txt 2>&1
+		fails_with 1 '' grep 'routes name' checked.txt
+	done
+	toolkit explain edited.yaml POST /reset/x | grep 'sign-ins, 5 a minute, counted together'
+	fails_with 1 'spec.countTogether: is no longer true' toolkit diff edited.yaml old.yaml --strict
+	edits_have_codes <<'END'
+s/min}/min, countTogether: true}/|LimitLowered
+s/min}/min, countTogether: false}/|
+END
+}
+
 test_the_guide_for_leaks_lets_only_a_removed_consumer_pass() {
 	local command
 	command=$(grep '^apictl diff' "$leak_guide")
