@@ -1,5 +1,6 @@
 #include "compiler/compile/compile.h"
 
+#include "compiler/compile/advice/credential_places.h"
 #include "compiler/compile/advice/unmet_guards.h"
 #include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/body.h"
@@ -427,6 +428,7 @@ static struct contract *emit(struct compiler *k)
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
 		widened_access_warn(k->in, m);
+		credential_places_warn(k->in, m);
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		c->apis[c->n_apis].forwards_health = health_is_forwarded(&k->in->settings, m);

@@ -1,3 +1,4 @@
+#include "compiler/compile/advice/credential_places.h"
 #include "compiler/compile/advice/key_notes.h"
 #include "compiler/compile/advice/preflights.h"
 #include "compiler/compile/advice/widened_access.h"
@@ -230,6 +231,7 @@ void toolkit_check_inputs(
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
 		widened_access_warn(in, m);
+		credential_places_warn(in, m);
 		key_notes_add(in, m);
 		health_routes_check(&in->settings, m);
 		preflights_note(m);
