@@ -316,7 +316,7 @@ test_check_notes_a_shared_key_that_accepts_every_token() {
 	generated api
 	notes() { # FIELDS
 		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: login}, spec: {type: JWT, sharedKey: {secret: env, entry: KEY}, $1}}" >api/login.yaml
-		toolkit check api --strict 2>"$TMP/notes" && { grep -o 'Security login.*accepts every token' "$TMP/notes" || true; }
+		toolkit check api --strict &>"$TMP/notes" && { grep -o 'Security login.*accepts every token' "$TMP/notes" || true; }
 	}
 	expect 'Security login, spec.sharedKey: accepts every token' notes 'issuer: shop'
 	expect '' notes 'audience: authenticated'
