@@ -119,7 +119,7 @@ bool record_document_copy(struct txn *t, struct arena *a, const struct entry *e,
 		return false;
 	text = published_unpack(a, json_get_str(json_get(object, "spec"), "document"));
 	if (text)
-		*ret = json_parse(a, text, strlen(text), &err);
+		*ret = json_parse_exact(a, text, strlen(text), &err);
 	return true;
 }
 

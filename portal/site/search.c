@@ -223,6 +223,28 @@ static void preview_set(struct arena *a, struct json *api, const struct entry *e
 	json_set_int(a, api, "operationCount", n);
 }
 
+/* Adds the number of the API's routes, and the paths of the first ones. The methods of a path
+ * follow each other, and count once. */
+static void routes_set(struct arena *a, struct json *api, const struct entry *e)
+{
+	struct json *paths = json_array(a);
+	const char *previous = NULL;
+	int64_t n = 0;
+
+	json_foreach (o, e->operations) {
+		const char *path = json_get_str(o, "path");
+
+		if (!operation_is_route(o) || !path || str_eq(path, previous))
+			continue;
+		if (json_len(paths) < MAX_OPERATIONS)
+			json_add_str(a, paths, path);
+		previous = path;
+		n++;
+	}
+	json_set(a, api, "routes", paths);
+	json_set_int(a, api, "routeCount", n);
+}
+
 void site_search(struct txn *t)
 {
 	struct arena *a = t->arena;
@@ -247,6 +269,7 @@ void site_search(struct txn *t)
 		json_set(a, api, "plan", instant_plan(t, hit->api));
 		preview_set(a, api, hit->api,
 			q.n == 0 && hits.n <= MAX_PREVIEWED_APIS ? MAX_OPERATIONS : 0);
+		routes_set(a, api, hit->api);
 		json_add(list, api);
 	}
 	web_reply_json(a, &t->response, 200,

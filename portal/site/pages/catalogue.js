@@ -6,7 +6,7 @@ import {lead, markdown} from './markdown.js'
 import {planLimit} from './plans.js'
 import {countText, find, operationItem, resultsView, searchBox} from './search.js'
 import {person, signInLink} from './server.js'
-import {counted, newestFirst, stateMark, versionText} from './words.js'
+import {counted, newestFirst, pathName, stateMark, versionText} from './words.js'
 
 const WELCOME = '# Find an API\nRead its reference, get a key, and send your first request from the page.'
 
@@ -16,16 +16,24 @@ function versionLink(version) {
 	return el('li', {}, el('a', {class: state?.className ?? 'mark', href: `/devportal/apis/${version.id}`}, name, state && ` · ${state.textContent}`))
 }
 
+// A route has no page of its own, so it leads to the table in the overview.
+const routeItem = (api, path) => el('li', {}, el('a', {href: `/devportal/apis/${api.id}`},
+	el('span', {class: 'method'}, 'ROUTE'), ' ', pathName(path)))
+
 // The title leads to the newest version that takes subscribers.
 function card(versions) {
 	const api = versions.sort(newestFirst).find(({state}) => state === 'PUBLISHED') ?? versions[0]
-	const {plan, operationCount, preview} = api
+	const {plan, operationCount, preview, routeCount, routes} = api
 	const category = versions.find(api => api.category)?.category
+	const counts = [operationCount > 0 && counted(operationCount, 'operation'),
+		routeCount > 0 && counted(routeCount, 'route')]
+	const items = operationCount > 0 ? preview.map(operation => operationItem(api, operation))
+		: routes.map(path => routeItem(api, path))
 	return el('li', {},
 		el('div', {class: 'name'}, initialsIcon(api.title), el('div', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
-			el('div', {class: 'soft'}, [category, operationCount > 0 && counted(operationCount, 'operation')].filter(Boolean).join(' · ')))),
+			el('div', {class: 'soft'}, [category, ...counts].filter(Boolean).join(' · ')))),
 		el('p', {class: 'soft'}, lead(api.description)),
-		preview.length > 0 && el('ul', {class: 'found'}, preview.map(operation => operationItem(api, operation))),
+		items.length > 0 && el('ul', {class: 'found'}, items),
 		el('div', {class: 'offer'}, el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(versionLink)),
 			plan?.limit && el('div', {class: 'soft'}, el('strong', {}, plan.title ?? plan.name), ` ${planLimit(plan)}`)))
 }

@@ -19,17 +19,20 @@ export function kindField(kinds, chosen = kinds[0]) {
 	return {view, read: () => view.querySelector(':checked').value}
 }
 
-function commandView({operation, command, remarks}, {apiKey}) {
-	return [el('h3', {}, 'Make your first call'),
-		el('p', {}, 'Paste this into a terminal. It ', !apiKey && 'gets an access token and ', 'calls ', operationName(operation), '. ', remarks.join(' ')),
-		codeCard('Command', command, [apiKey])]
+// Shows a result of firstCall for that key.
+export function commandView({operation, command, remarks, advice}, {apiKey, clientId}) {
+	const introduction = operation && el('p', {}, 'Paste this into a terminal. It ',
+		clientId && 'gets an access token and ', 'calls ', operationName(operation), '. ',
+		remarks.join(' '))
+	return [el('h3', {}, 'Make your first call'), introduction, advice,
+		command && codeCard('Command', command, [apiKey])]
 }
 
 // Returns the only view that there will be of a result of createKey.
 // context is that of an API which accepts the key, if there is one. The command calls the preferred operation if that is harmless.
 export function newKeyView(key, tokenService, context, preferred) {
 	const call = context && firstCall(context, key, preferred)
-	const place = call?.operation.enforced.apiKey ?? context?.api.operations.find(operation => operation.apiKey)?.apiKey
+	const place = call?.operation?.enforced.apiKey ?? context?.api.operations.find(operation => operation.apiKey)?.apiKey
 	return {call, content: [el('h2', {}, key.apiKey ? 'Your API key' : 'Your client secret'),
 		el('p', {}, el('strong', {}, `Copy the ${key.apiKey ? 'API key' : 'secret'} now: it is not shown again.`), key.days > 0 && ` It expires in ${key.days} days.`),
 		key.apiKey ? facts(['API key', copyable(key.apiKey)], ['Send it in', place && keyPlace(place)])

@@ -83,7 +83,7 @@ async function open() {
 
 document.addEventListener('click', event => {
 	const link = event.target.closest?.('a[href^="/devportal"], a.skip')
-	if (!link || event.button || event.metaKey || event.ctrlKey || event.shiftKey) return
+	if (!link || link.target || event.button || event.metaKey || event.ctrlKey || event.shiftKey) return
 	event.preventDefault()
 	if (!link.matches('.skip')) {
 		history.pushState(null, '', link.href)

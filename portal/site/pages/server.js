@@ -1,4 +1,5 @@
 // Requests to the portal's own interface.
+import {parseJson} from './json.js'
 
 export class Refusal extends Error {
 	constructor(status, text) {
@@ -7,7 +8,7 @@ export class Refusal extends Error {
 	}
 }
 
-export async function ask(method, path, body, signal) {
+export async function ask(method, path, body, signal, parse = JSON.parse) {
 	const headers = {Accept: 'application/json', 'X-Requested-With': 'devportal'}
 	const isJson = body !== undefined && !(body instanceof FormData)
 	if (isJson) headers['Content-Type'] = 'application/json'
@@ -17,7 +18,7 @@ export async function ask(method, path, body, signal) {
 	const text = await response.text()
 	let value = null
 	try {
-		value = text ? JSON.parse(text) : null
+		value = text ? parse(text) : null
 	} catch {
 		value = null // a page of a proxy in between
 	}
@@ -26,6 +27,7 @@ export async function ask(method, path, body, signal) {
 }
 
 export const get = (path, signal) => ask('GET', path, undefined, signal)
+export const getDocument = path => ask('GET', path, undefined, undefined, parseJson)
 export const store = path => `/api/am/store/v1${path}`
 export const portal = path => `/api/portal/v1${path}`
 export const publisher = path => `/api/am/publisher/v1${path}`

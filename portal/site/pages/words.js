@@ -52,4 +52,7 @@ export const methodMark = method => el('span', {class: 'method', 'data-method': 
 export const statusMark = status => el('span', {class: 'status', 'data-class': String(status)[0]}, String(status))
 // Names an operation among those of its API. Several can have one path: the document then has "/a" and "/a#copy".
 export const operationKey = ({method, path, documentPath}) => `${method} ${documentPath ?? path}`
-export const operationName = ({method, path}) => [methodMark(method), ' ', el('span', {class: 'path'}, path.split(/(?=\/)/).map((segment, i) => [i > 0 && el('wbr'), segment]))]
+// A long path wraps before a slash, but a wildcard stays with its segment.
+export const pathName = path => el('span', {class: 'path'},
+	path.split(/(?<![:/])(?=\/[^*])/).map((segment, i) => [i > 0 && el('wbr'), segment]))
+export const operationName = ({method, path}) => [methodMark(method), ' ', pathName(path)]

@@ -21,6 +21,7 @@ PORTAL = os.environ["PORTAL"]
 PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)
 MAX_CLICKS = 6
 CONSOLE = "dialog[@aria-label='Try it']"
+ADDRESS = CONSOLE + "//p[@class='address']"
 RESULT = "ul[@class='results']//a"
 
 

@@ -9,7 +9,7 @@ import threading
 import time
 
 from bills import publish
-from devportal import CONSOLE, PORTAL, Person, curl, run, user_create
+from devportal import ADDRESS, CONSOLE, PORTAL, Person, curl, run, user_create
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -17,6 +17,7 @@ SAMPLE = "section[@aria-label='Request sample']"
 APPLICATION = "Web <b>shop</b>"
 LABEL = b"%PDF-1.7\n" + bytes(range(256))
 SHIPMENT = {"id": "shp_8Kq2", "status": "booked", "service": "express", "tracking_number": "00340434161094042557",
+            "sequence": 2**53 + 1,
             "price": {"amount": 890, "currency": "eur"}, "recipient": {"company": "Harbour Books", "postcode": "20457", "country": "DE"}}
 bodies: list[bytes] = []
 
@@ -97,6 +98,27 @@ def token_works_at_once(person: Person) -> str:
     return command.split("export TOKEN")[0]
 
 
+def returning_customer_gets_a_command(person: Person, client: str) -> None:
+    def command(kind: str) -> str:
+        person.open("List shipments")
+        person.open_key_form()
+        person.click(kind, "dialog//label")
+        person.submit_key_form()
+        person.see("is ready", "dialog//h2")
+        return person.copy("dialog//section[@aria-label='Command']")
+
+    secret = client.splitlines()[1]
+    with_secret = command("Client secret")
+    assert "$CLIENT_SECRET" in with_secret and "CLIENT_SECRET=" not in with_secret, with_secret
+    assert_succeeds(f"{secret}\n{with_secret}")
+    person.picture("existing-secret")
+    person.click("Create another client secret", "button")
+    person.see("Copy the secret now")
+    assert command("Client secret") == with_secret
+    assert "Create another" not in person.see("replace a secret", "dialog").text
+    assert re.fullmatch(r"curl .*/shipments' .*x-api-key: \$API_KEY.", command("API key"), re.DOTALL)
+
+
 def samples_work_with_each_credential(person: Person, client: str) -> None:
     person.open("Create a shipment")
     for switch, noun in (("Access token", "access token"), ("API key", "API key")):
@@ -125,6 +147,11 @@ def console_keeps_edits_and_offers_files(person: Person) -> None:
     person.wait("the whole file", lambda _: file.exists() and file.read_bytes() == LABEL)
     person.send("Create a shipment", "200 The backend answered")
     assert bodies[-1] == b'{"edited": true}', bodies[-1]
+    assert person.see("sequence", CONSOLE + "//pre").text == json.dumps(SHIPMENT, indent=2)
+    assert re.match(r"POST https://127.0.0.1:\d+/parcels/v1/shipments\n", person.see("POST", ADDRESS).text)
+    bodies.clear()
+    assert_succeeds(person.copy(ADDRESS))
+    assert bodies == [b'{"edited": true}'], bodies
     person.picture("try-it")
     person.resize(390, 500)
     person.driver.execute_script("document.querySelector('.panes').scrollTop = 9999")
@@ -208,6 +235,34 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
     return command
 
 
+def route_takes_a_free_path(person: Person, v2: str) -> None:
+    """Adds routes to the portal's entry for the second version. The calls go to an operation that its gateway has."""
+    route = {"route": True, "security": ["apiKey"], "apiKey": {"name": "x-api-key", "in": "header"}}
+    patch = [{"op": "add", "path": "/spec/operations/-", "value": route | {"method": method, "path": path}}
+             for path in ("/*", "/shipments/admin/*") for method in ("POST", "GET")]
+    subprocess.run(["kubectl", "patch", "-n", "default", "portalapi", "online-store.2", "--type=json", "-p",
+                    json.dumps(patch)], check=True)
+    person.wait("the routes", lambda _: "/shipments/admin/*" in curl(f"{PORTAL}/api/portal/v1/apis/{v2}"))
+    person.go(f"/devportal/apis/{v2}")
+    person.see("/parcels/v2/shipments/admin/*", "table")
+    person.see("Requests from this page are sent as")
+    person.picture("routes")
+    person.click("Try it at /*", "button")
+    person.write("input[name=path]", "shipments?status=booked")
+    person.click("POST", "option")
+    person.write(".console textarea", '{"free": true}')
+    bodies.clear()
+    person.click("Send", "button")
+    person.see("200 The backend answered", CONSOLE)
+    person.see("/parcels/v2/shipments?status=booked", ADDRESS)
+    assert_succeeds(person.copy(ADDRESS))
+    person.picture("try-a-route")
+    person.click("GET", "option")
+    assert_succeeds(person.copy(ADDRESS))
+    assert bodies == [b'{"free": true}', b'{"free": true}', b""], bodies
+    person.close_dialogs()
+
+
 def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
     """Begins on a page of the API. The command calls it with an API key."""
     def transfer(owner: str) -> str:
@@ -250,11 +305,15 @@ def catalogue_shows_200_apis(person: Person) -> None:
 def story(person: Person) -> None:
     ids = {api["version"]: api["id"] for api in json.loads(curl(f"{PORTAL}/api/portal/v1/apis"))["apis"]}
     key_as_a_token_is_told_its_header(api_key_works_at_once(person, ids["v1"]))
-    samples_work_with_each_credential(person, token_works_at_once(person))
+    client = token_works_at_once(person)
+    samples_work_with_each_credential(person, client)
+    returning_customer_gets_a_command(person, client)
     console_keeps_edits_and_offers_files(person)
     application_explains_refusals(person)
     month_has_a_scale(person, ids["v1"])
-    transfer_does_what_its_dialog_says(person, new_version_is_found_and_preselects(person, ids["v1"], ids["v2"]))
+    command = new_version_is_found_and_preselects(person, ids["v1"], ids["v2"])
+    route_takes_a_free_path(person, ids["v2"])
+    transfer_does_what_its_dialog_says(person, command)
     catalogue_shows_200_apis(person)
 
 

@@ -5,7 +5,7 @@ import shlex
 import subprocess
 
 import yaml
-from devportal import PORTAL, Person, assert_no_errors, curl, run
+from devportal import ADDRESS, PORTAL, Person, assert_no_errors, curl, run
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -175,9 +175,60 @@ def read_api_with_only_routes(person: Person) -> None:
     route = {"path": "/api/*", "route": True, "security": ["apiKey"], "apiKey": {"name": "key", "in": "query"}}
     visit(person, "Proxy", operations=[route | {"method": method} for method in ("POST", "GET")], security=["apiKey"])
     person.see("/proxy/api/*", "table[@aria-label='Routes']")
+    person.click("Try it", "button")
+    person.write("input[name=path]", "a b/%2F{é}#?x=1")
+    url = "https://GATEWAY/proxy/api/a%20b/%2F%7B%C3%A9%7D%23?x=1&key="
+    person.see(f"GET {url}", ADDRESS)
+    assert person.copy(ADDRESS) == f"curl -k '{url}'\"$API_KEY\""
     person.open("Authentication")
     person.see("the query parameter key", "p")
     assert person.copy("section[@aria-label='With an API key']").endswith("curl -k 'https://GATEWAY/proxy/api/*?key='\"$API_KEY\"")
+    person.click("APIs", "nav/a")
+    assert person.see("1 route", "li").text.split() == ["P", "Proxy", "1", "route", "ROUTE", "/api/*", "v1"]
+    person.picture("card-of-routes")
+
+
+def first_call_changes_nothing(person: Person) -> None:
+    guarded = {"security": ["apiKey", "jwt"], "apiKey": {"name": "X-Key", "in": "header"}}
+    writes = [guarded | {"method": method, "path": "/posts"} for method in ("DELETE", "POST")]
+    visit(person, "Blog", operations=[*writes, {"method": "GET", "path": "/posts", "open": True}],
+          security=guarded["security"])
+    person.open("Authentication")
+    person.see("Send the key in the header X-Key.", "div[@class='examples']/p")
+    advice = person.see("Authorization: Bearer $TOKEN", "div[@class='examples']/p")
+    reference = advice.find_element(By.TAG_NAME, "a").get_attribute("href")
+    assert person.driver.current_url == f"{reference}/authentication"
+    assert not any("/posts" in command for command in texts(person, "pre")), texts(person, "pre")
+    person.picture("no-first-call")
+    visit(person, "Files", operations=[*writes, guarded | {"method": "HEAD", "path": "/files/{name}"}],
+          security=guarded["security"])
+    person.open("Authentication")
+    assert "curl -k -I 'https://GATEWAY/files/files/{name}'" in person.copy("section[@aria-label='With an API key']")
+
+
+def read_large_integers(person: Person) -> None:
+    large, odd = 1234567890123456789, 2**53 + 1
+    properties = {"id": {"type": "integer", "example": odd}, "count": {"type": "integer", "maximum": 2**63 - 1},
+                  "next": {"type": "integer", "exclusiveMinimum": large}, "kind": {"enum": [-large]}}
+    parameters = [{"name": "id", "in": "path", "schema": {"type": "integer"}, "example": large},
+                  {"name": "range", "in": "query", "required": True, "schema": {"type": "object"},
+                   "example": {"from": odd}}]
+    body = {"content": {"application/json": {"schema": {"properties": properties}}}}
+    paths = {"/entries/{id}": {"put": {"summary": "Replace an entry", "parameters": parameters, "requestBody": body}}}
+    visit(person, "Ledger", paths)
+    downloaded = json.loads(curl(person.see("OpenAPI document", "a").get_attribute("href")))
+    assert downloaded["paths"]["/entries/{id}"]["put"]["parameters"] == parameters, downloaded
+    person.open("Replace an entry")
+    person.see(f"≤ {2**63 - 1}", "span")
+    for language in ("Python", "JavaScript", "Go", "curl"):
+        person.click(language, "button")
+        sample = person.copy("section[@aria-label='Request sample']/header")
+        assert (sample.count(str(large)), sample.count(str(odd))) == (2, 2), sample
+    person.click("Try it", "button")
+    words = shlex.split(person.copy(ADDRESS))
+    assert f"https://GATEWAY/ledger/entries/{large}?from={odd}" in words, words
+    assert json.loads(words[-1]) == {"id": odd, "count": 1, "next": large + 1, "kind": -large}, words
+    person.close_dialogs()
 
 
 def call_from_a_refused_address(person: Person) -> None:
@@ -229,7 +280,7 @@ def visitor(person: Person) -> None:
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
                  read_limits, read_other_issuer, read_api_for_consumers, read_api_with_only_routes, call_from_a_refused_address,
-                 read_optional_field, read_brand):
+                 first_call_changes_nothing, read_large_integers, read_optional_field, read_brand):
         step(person)
 
 

@@ -41,7 +41,7 @@ const passwordSection = ({api}) => api.security.includes('basic') && [el('h2', {
 
 function exampleCard(context, name, key) {
 	const call = firstCall(context, key)
-	return call && codeCard(name, call.command)
+	return call && [codeCard(name, call.command), call.advice]
 }
 
 export function authenticationView(context) {

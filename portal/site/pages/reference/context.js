@@ -1,6 +1,6 @@
 // Loads everything that describes one API.
 import {takesTokens} from '../key.js'
-import {get, portal, store} from '../server.js'
+import {get, getDocument, portal, store} from '../server.js'
 import {object, outlineOf} from './document.js'
 
 const takesPortalTokens = ({security, operations}) => security.includes('oauth') ||
@@ -9,7 +9,7 @@ const takesPortalTokens = ({security, operations}) => security.includes('oauth')
 // Returns {api, root, base, outline, tokenService, address, schemaUrls}. An API without a document is still listed, with the operations of its gateway.
 export async function loadContext(id) {
 	const [listed, written, tokenService] = await Promise.all([get(portal(`/apis/${id}`)),
-		get(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service'))])
+		getDocument(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service'))])
 	const api = {...listed, takesPortalTokens: takesPortalTokens(listed)}
 	const root = object(written)
 	const base = `/devportal/apis/${id}`

@@ -1,4 +1,5 @@
 // Example values: those of the document, or made from a schema.
+import {isNumber, jsonText} from '../json.js'
 import {entries, flatten, isJson, isObject, list, typeOf} from './document.js'
 
 const MAX_DEPTH = 8
@@ -11,9 +12,12 @@ export const givenValue = schema => schema.example ?? list(schema.examples)[0] ?
 // Requests have no read-only fields, and responses no write-only ones.
 export const isHidden = (schema, direction) => direction === 'request' ? schema.readOnly === true : direction === 'response' && schema.writeOnly === true
 
+const successor = number => typeof number === 'bigint' ? number + 1n : number + 1
+
 function numberOf({minimum, maximum, exclusiveMinimum}) {
-	if (typeof exclusiveMinimum === 'number') return exclusiveMinimum + 1
-	return typeof minimum === 'number' ? minimum + (exclusiveMinimum ? 1 : 0) : Math.min(1, maximum ?? 1)
+	if (isNumber(exclusiveMinimum)) return successor(exclusiveMinimum)
+	if (isNumber(minimum)) return exclusiveMinimum ? successor(minimum) : minimum
+	return isNumber(maximum) && maximum < 1 ? maximum : 1
 }
 
 export function valueOf(root, start, direction) {
@@ -44,15 +48,5 @@ export function examplesOf(root, {type, schema, examples}, direction) {
 	const canMake = schema && (isJson(type) || /form/.test(type))
 	const all = examples.length || !canMake ? examples : [{name: 'Example', value: valueOf(root, schema, direction) ?? {}}]
 	const isText = value => typeof value === 'string' && (!isJson(type) || /^\s*[[{]/.test(value))
-	return all.map(example => ({...example, text: isText(example.value) ? example.value : JSON.stringify(example.value, null, 2)}))
-}
-
-// Undefined if the text is not JSON, or if JavaScript would round one of its numbers.
-export function parseExactly(text) {
-	try {
-		const value = JSON.parse(text)
-		return /\d{16}/.test(text.replace(/"(?:[^"\\]|\\.)*"/g, '')) ? undefined : value
-	} catch {
-		return undefined
-	}
+	return all.map(example => ({...example, text: isText(example.value) ? example.value : jsonText(example.value, 2)}))
 }

@@ -1,13 +1,14 @@
 // The inputs of the console. Each field is {view, apply(request)}, and adds its part to the request that samples.js describes.
 import {el, select, show} from '../dom.js'
+import {jsonText, parseJson} from '../json.js'
 import {entries, flatten, isFile, isJson, isObject, list, typeOf} from './document.js'
-import {examplesOf, givenValue, isHidden, parseExactly, valueOf} from './example.js'
+import {examplesOf, givenValue, isHidden, valueOf} from './example.js'
 
 const SEPARATORS = new Map(Object.entries({ssv: ' ', spaceDelimited: ' ', pipes: '|', pipeDelimited: '|', tsv: '\t'}))
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/
 
-const asText = value => value == null ? '' : Array.isArray(value) ? value.map(asText).join(', ') : isObject(value) ? JSON.stringify(value) : String(value)
-const labelled = (name, hint, input) => el('label', {}, el('span', {}, name, ' ', el('span', {class: 'soft'}, hint)), input)
+const asText = value => value == null ? '' : Array.isArray(value) ? value.map(asText).join(', ') : isObject(value) ? jsonText(value) : String(value)
+export const labelled = (name, hint, input) => el('label', {}, el('span', {}, name, ' ', el('span', {class: 'soft'}, hint)), input)
 
 // {input, values()}: a control for the schema's type, and the texts or files that it holds.
 function control(root, schema, {required, value, example}) {
@@ -31,7 +32,7 @@ function control(root, schema, {required, value, example}) {
 // ---- parameters ----
 
 function queryPairs({name, style, explode}, schema, values) {
-	const members = typeOf(schema) === 'object' && parseExactly(values[0])
+	const members = typeOf(schema) === 'object' && parseJson(values[0])
 	if (isObject(members) && (explode || style === 'deepObject')) return entries(members).map(([key, value]) => [style === 'deepObject' ? `${name}[${key}]` : key, asText(value)])
 	return explode ? values.map(value => [name, value]) : [[name, values.join(SEPARATORS.get(style) ?? ',')]]
 }

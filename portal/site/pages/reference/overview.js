@@ -52,7 +52,7 @@ function aboutFacts({api, root}) {
 
 export function overviewView(context) {
 	const card = (name, content) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), el('div', {class: 'inside'}, content))
-	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], [contents(context.outline, context.api), routesView(context.api), agentsView(context)],
+	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], [contents(context.outline, context.api), routesView(context), agentsView(context)],
 		[context.access.view(), hasPlans(context.api.plans) && card('Plans', planList(context.api.plans)), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
 }
 

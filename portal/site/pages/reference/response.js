@@ -2,12 +2,12 @@
 import {codeBlock} from '../code.js'
 import {remedy} from '../codes.js'
 import {copyButton, el, show, tabs} from '../dom.js'
+import {indentJson, parseJson} from '../json.js'
 import {planTitle} from '../plans.js'
 import {PLAN_LIMIT_REACHED, upgradeView} from '../upgrade.js'
 import {share} from '../usage.js'
 import {counted, statusMark} from '../words.js'
 import {isJson} from './document.js'
-import {parseExactly} from './example.js'
 
 const ADDRESS_REFUSED = 900805
 const FILE_TYPE = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/
@@ -62,11 +62,11 @@ function downloadView(response, request) {
 		el('a', {class: 'button', href: URL.createObjectURL(file), download: name}, 'Download'))
 }
 
-function bodyView(response, request, json) {
+function bodyView(response, request) {
 	const type = headerOf(response, 'content-type') ?? ''
 	const isBinary = FILE_TYPE.test(type) || Boolean(response.bodyBase64) && !type.startsWith('text/')
 	const isAttachment = /^attachment/i.test(headerOf(response, 'content-disposition') ?? '')
-	const text = json === undefined ? response.body : JSON.stringify(json, null, 2)
+	const text = indentJson(response.body)
 	if (!response.body && !response.bodyBase64) return el('p', {class: 'soft'}, 'The response has no body.')
 	return [(isBinary || isAttachment) && downloadView(response, request), !isBinary && el('div', {class: 'body'}, copyButton(() => text), codeBlock(text))]
 }
@@ -74,12 +74,11 @@ function bodyView(response, request, json) {
 // subscription is that of the page's application, if there is one.
 export function responseView(context, {enforced}, request, response, subscription) {
 	const {status, ms, headers} = response
-	const json = parseExactly(response.body)
-	const code = faultCode(status, json)
+	const code = faultCode(status, parseJson(response.body))
 	const [remaining, limit] = ['remaining', 'limit'].map(name => parseInt(headerOf(response, `ratelimit-${name}`)))
 	return el('div', {class: 'response'},
 		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced, context.api)} in ${ms} ms.`, remaining >= 0 && limit > 0 && ` ${share(remaining, limit)} calls are left.`),
 		code > 0 && remedyView(context, enforced, subscription, status, code),
-		el('div', {'aria-live': 'off'}, tabs(null, [['Body', () => bodyView(response, request, json)],
+		el('div', {'aria-live': 'off'}, tabs(null, [['Body', () => bodyView(response, request)],
 			[`Headers (${headers.length})`, () => codeBlock(headers.map(([name, value]) => `${name}: ${value}`).join('\n'))]])))
 }

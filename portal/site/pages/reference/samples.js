@@ -4,8 +4,8 @@
 // - query and headers are lists of [name, value]. A value is a text, or {prefix, variable} for a secret in the environment.
 // - basic is {header, user, password}. Samples read user and password from the environment.
 // - body is {type, text}, {type, file}, or {type, form} with a list of [name, text or File].
+import {parseJson} from '../json.js'
 import {isJson} from './document.js'
-import {parseExactly} from './example.js'
 
 const SELF_SIGNED = 'the certificate is self-signed'
 
@@ -13,10 +13,17 @@ const quote = JSON.stringify
 const lines = (...all) => all.flat(Infinity).filter(line => typeof line === 'string').join('\n')
 const indent = (text, by) => text.replaceAll('\n', `\n${by}`)
 const isMultipart = body => Boolean(body?.form) && body.type.startsWith('multipart/')
-const jsonOf = body => body?.text && isJson(body.type) ? parseExactly(body.text) : undefined
 const hasUsualHeader = basic => basic?.header.toLowerCase() === 'authorization'
 const expression = (value, read) => value.variable ? `${value.prefix && `${quote(value.prefix)} + `}${read(value.variable)}` : quote(value)
 const block = (open, items, close, by) => `${open}\n${items.map(item => `${by}${indent(item, by)},\n`).join('')}${close}`
+
+// Returns the value of a body in JSON. Returns undefined for any other body, and for one with a
+// number that a literal would round, so that the sample sends it as a text.
+function jsonOf(body) {
+	if (!body?.text || !isJson(body.type)) return undefined
+	const hasLongNumber = /\d{16}/.test(body.text.replace(/"(?:[^"\\]|\\.)*"/g, ''))
+	return hasLongNumber ? undefined : parseJson(body.text)
+}
 
 // hasType: the language does not set Content-Type by itself.
 function headersOf({headers, basic, body}, hasType) {
@@ -25,7 +32,7 @@ function headersOf({headers, basic, body}, hasType) {
 }
 
 // [the URL up to a secret in the query, that secret]
-function urlOf({address, path, query}) {
+export function urlOf({address, path, query}) {
 	const secret = query.find(([, value]) => value.variable)
 	const text = String(new URLSearchParams([...query.filter(pair => pair !== secret), ...(secret ? [[secret[0], '']] : [])]))
 	return [`${address}${path}${text && `?${text}`}`, secret?.[1]]

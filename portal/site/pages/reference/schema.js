@@ -1,5 +1,6 @@
 // Schemas and parameters as a tree. A branch is made when it is opened, so recursion and size cost nothing.
 import {el, lazyDetails, tabs} from '../dom.js'
+import {isNumber, jsonText} from '../json.js'
 import {markdown} from '../markdown.js'
 import {counted} from '../words.js'
 import {entries, flatten, isFile, isObject, list, schemaName, text, typeOf} from './document.js'
@@ -10,7 +11,7 @@ const MAX_NAMED = 4 // variants that a field's type names
 const MAX_EXPANDED = 200 // branches that one press opens
 const MAX_NESTING = 5 // of arrays in arrays, and of variants in variants
 
-const literal = value => el('code', {}, typeof value === 'string' && value ? value : JSON.stringify(value))
+const literal = value => el('code', {}, typeof value === 'string' && value ? value : jsonText(value))
 const variantsOf = schema => list(schema.oneOf ?? schema.anyOf).filter(variant => variant?.type !== 'null')
 const isNullable = schema => schema.nullable === true || schema['x-nullable'] === true || list(schema.type).includes('null') || list(schema.oneOf ?? schema.anyOf).some(variant => variant?.type === 'null')
 
@@ -44,14 +45,14 @@ export function typeView({root, schemaUrls}, schema) {
 }
 
 function range(low, high, noun) {
-	if (typeof high !== 'number') return typeof low === 'number' && `at least ${counted(low, noun)}`
-	return typeof low !== 'number' ? `at most ${counted(high, noun)}` : low === high ? counted(high, noun) : `${low} to ${counted(high, noun)}`
+	if (!isNumber(high)) return isNumber(low) && `at least ${counted(low, noun)}`
+	return !isNumber(low) ? `at most ${counted(high, noun)}` : low === high ? counted(high, noun) : `${low} to ${counted(high, noun)}`
 }
 
 // OpenAPI 3.0 has a flag beside the bound, 3.1 a number in its place.
 function bound(value, exclusive, strict, loose) {
-	if (typeof exclusive === 'number') return `${strict} ${exclusive}`
-	return typeof value === 'number' && `${exclusive ? strict : loose} ${value}`
+	if (isNumber(exclusive)) return `${strict} ${exclusive}`
+	return isNumber(value) && `${exclusive ? strict : loose} ${value}`
 }
 
 function constraints(schema, example) {

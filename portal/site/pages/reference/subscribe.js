@@ -1,17 +1,19 @@
 // “Get a key” leads from nothing to a key: application, subscription, credential. Each step is taken only if it is missing.
 import {button, registrationLink} from '../action.js'
 import {el, select, show, soft} from '../dom.js'
-import {keyDialog, kindField, newKeyView} from '../key-dialog.js'
+import {commandView, keyDialog, kindField, newKeyView} from '../key-dialog.js'
 import {createKey, hasKey, keysOf, keyTitle} from '../key.js'
 import {hasPlans, planNamed, planSelect, reasonField} from '../plans.js'
 import {ask, get, getAll, person, portal, signInLink, store} from '../server.js'
 import {createApplication, groupOf, ownerFields, ownerText} from '../team.js'
 import {apiText, newestFirst, waysText} from '../words.js'
+import {firstCall} from './commands.js'
 import {chosenWay} from './credentials.js'
 
 const DEFAULT_NAME = 'My application'
 const DEFAULT_DAYS = 365
 const MAX_PREDECESSORS = 5
+const MAX_SECRETS = 2 // that an application can have at a time
 const WANTED = 'key-wanted-for' // in sessionStorage: the API whose dialog opens after the sign-in
 const OBSTACLES = {
 	ON_HOLD: 'A publisher has to approve the subscription first. Come back then to get the key.',
@@ -87,11 +89,23 @@ async function subscribe(api, id, request) {
 	return status
 }
 
-function existingKeyView(application, kind, createAnother) {
-	const noun = kind === 'secret' ? 'client secret' : 'API key'
-	return {buttons: button(`Create another ${noun}`, createAnother), content: [el('h2', {}, `${application.name} is ready`),
-		el('p', {}, kind === 'secret' ? 'It has a client secret already. Each new token from that secret works with this API.' : 'It has a key already, which covers this API.'),
-		soft(`The portal cannot show the ${noun} again. If you no longer have it, create another.`)]}
+// The portal cannot show a key again, so the command reads it from a variable.
+function existingKeyView(context, operation, application, kind, createAnother) {
+	const isSecret = kind === 'secret'
+	const noun = isSecret ? 'client secret' : 'API key'
+	const keys = keysOf(application, kind)
+	const key = {clientId: keys[0].consumerKey}
+	const call = firstCall(context, key, operation)
+	const isFull = isSecret && keys.length >= MAX_SECRETS
+	const remedy = isFull ? ['replace a secret of ', applicationLink(application, '/keys')]
+		: 'create another'
+	return {buttons: !isFull && button(`Create another ${noun}`, createAnother), content: [
+		el('h2', {}, `${application.name} is ready`),
+		el('p', {}, isSecret ? 'It has a client secret already. Each new token from that secret works with this API.' : 'It has a key already, which covers this API.'),
+		el('p', {}, 'Set ', el('code', {}, isSecret ? 'CLIENT_SECRET' : 'API_KEY'),
+			` to your ${noun}.`),
+		call && commandView(call, key),
+		soft(`The portal cannot show the ${noun} again. If you no longer have it, `, remedy, '.')]}
 }
 
 // operation is the one that is being read, if any. wanted is 'apiKey' or 'token', if the console needs that kind.
@@ -106,7 +120,7 @@ async function openDialog(context, {operation, wanted}, again) {
 		const {call, content} = newKeyView(key, context.tokenService, context, operation)
 		credentials.areInSamples = true
 		await again().catch(() => null) // the key must be shown in any case
-		return {content, buttons: call?.operation.url && !wanted && el('a', {class: 'button', href: `${call.operation.url}#try`}, 'Try it in the browser')}
+		return {content, buttons: call?.operation?.url && !wanted && el('a', {class: 'button', href: `${call.operation.url}#try`}, 'Try it in the browser')}
 	}
 	keyDialog('Get a key', `Get a key for ${apiText(api)}`, [fields.view, kind.view], async showResult => {
 		const id = await fields.application()
@@ -115,7 +129,8 @@ async function openDialog(context, {operation, wanted}, again) {
 		if (status === 'UNBLOCKED' && !hasKey(application, api, kind.read())) return create(id)
 		await again()
 		if (status !== 'UNBLOCKED') return {content: [el('h2', {}, status === 'ON_HOLD' ? 'Your request was sent' : 'You cannot get a key'), obstacle(status)]}
-		return existingKeyView(application, kind.read(), async () => showResult(await create(id)))
+		return existingKeyView(context, operation, application, kind.read(),
+			async () => showResult(await create(id)))
 	})
 }
 
