@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
+#include "cli/manifests/address.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/lockouts.h"
 #include "cli/manifests/versions.h"
@@ -21,28 +22,6 @@ static const struct version *successor_find(const struct version *old, const str
 	return NULL;
 }
 
-static const char *gateway_text(struct arena *a, const struct version *v)
-{
-	return v->shared_gateway ? arena_printf(a, "SharedGateway \"%s\"", v->shared_gateway)
-				 : "its own pods";
-}
-
-/* A move is only a warning, because files do not show whether the operator gives every API a route.
- */
-static void gateways_compare(struct arena *a, const struct version *old,
-	const struct version *fresh, struct toolkit_diagnostics *ret)
-{
-	struct reader r = { .a = a, .diagnostics = ret, .document = fresh->file };
-
-	if (!old->ref.name || !fresh->ref.name ||
-		str_eq(old->shared_gateway, fresh->shared_gateway) ||
-		(old->has_route && fresh->has_route))
-		return;
-	reader_warn(&r, "AddressChanged", (struct place){ .path = "spec.sharedGateway" },
-		"API %s moves from %s to %s, so calls to its present load balancer will fail; first move its callers to an Ingress or HTTPRoute, whose host a move keeps",
-		fresh->ref.name, gateway_text(a, old), gateway_text(a, fresh));
-}
-
 static void versions_compare(struct arena *a, const struct version *old,
 	const struct version *fresh, struct toolkit_diagnostics *ret)
 {
@@ -56,7 +35,7 @@ static void versions_compare(struct arena *a, const struct version *old,
 	}
 	ret->errors += found.errors;
 	ret->warnings += found.warnings;
-	gateways_compare(a, old, fresh, ret);
+	address_compare(a, old, fresh, ret);
 	lockouts_warn(a, old, fresh, ret);
 }
 

@@ -41,6 +41,40 @@ END
 	edits_have_codes <<<'s/shop,/market,/|'
 }
 
+test_a_service_that_changes_its_port_or_type_warns() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >old.yaml <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: SharedGateway
+metadata: {name: shop}
+spec: {service: {port: 443}}
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: store}
+spec: {basePath: /store, ingressHostname: a.test, routes: [{path: /*, backends: [{url: "http://products"}]}]}
+END
+	edits_have_codes <<'END'
+s/basePath/service: {port: 443}, &/|AddressChanged
+s/basePath/service: {port: 9095}, &/|
+s/basePath/service: {type: ClusterIP}, &/|AddressChanged
+s/443/8443/|
+END
+	sed 's/basePath/sharedGateway: shop, &/' old.yaml >new.yaml
+	fails_with 1 'port of Service "store" changes from 9095 to 443' toolkit diff old.yaml new.yaml --strict
+	fails_with 1 'port of Service "store" changes from 443 to 9095' toolkit diff new.yaml old.yaml --strict
+	fails_with 1 'from LoadBalancer to ClusterIP' toolkit diff old.yaml new.yaml --strict
+	fails_with 1 'from ClusterIP to LoadBalancer' toolkit diff new.yaml old.yaml --strict
+	mv new.yaml old.yaml
+	edits_have_codes <<'END'
+s/443/8443/|AddressChanged
+s/443/&, type: ClusterIP/|AddressChanged
+1,5d|
+s/sharedGateway: shop/sharedGateway: market/|
+END
+	toolkit diff old.yaml new.yaml 2>&1 | grep 'add SharedGateway "market" to the files'
+}
+
 # Writes an API with consumers and limits to old.yaml in a new folder.
 stock_write() {
 	cd "$(mktemp -d -p "$TMP")" || return

@@ -1,0 +1,102 @@
+#include "cli/manifests/address.h"
+
+#include "api-svc/expose/service_port.h"
+#include "api-svc/expose/serving_pods.h"
+#include "api-svc/inputs/inputs.h"
+#include "cli/manifests/cluster.h"
+#include "compiler/openapi/model.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+#define CODE "AddressChanged"
+
+static const char *gateway_text(struct arena *a, const struct version *v)
+{
+	return v->shared_gateway ? arena_printf(a, "SharedGateway \"%s\"", v->shared_gateway)
+				 : "its own pods";
+}
+
+/* Returns the field that causes a change: the API's own, unless a SharedGateway decides. */
+static struct place cause_of(
+	struct arena *a, const struct version *old, const struct version *fresh, const char *field)
+{
+	const bool is_member = old->shared_gateway || fresh->shared_gateway;
+
+	return (struct place){
+		.path = arena_printf(a, is_member ? "spec.sharedGateway, its %s" : "spec.%s", field)
+	};
+}
+
+/* Returns whether the files have the object that sets the port and the type. */
+static bool gateway_is_known(const struct version *v)
+{
+	const struct ref ref = { KIND_SHARED_GATEWAY, v->resolved->ns, v->shared_gateway };
+
+	return !v->shared_gateway || cluster_get(v->cluster, ref);
+}
+
+static void ports_compare(struct reader *r, const struct version *old, const struct version *fresh)
+{
+	const long long before = service_port_of(old->resolved, old->shared_gateway);
+	const long long after = service_port_of(fresh->resolved, fresh->shared_gateway);
+
+	if (before != after)
+		reader_warn(r, CODE, cause_of(r->a, old, fresh, "service.port"),
+			"the port of Service \"%s\" changes from %lld to %lld, so calls to port %lld will fail; change the URLs of its callers at the same time, or set service.port: %lld%s",
+			fresh->ref.name, before, after, before, before,
+			fresh->shared_gateway
+				? arena_printf(r->a, " in %s", gateway_text(r->a, fresh))
+				: "");
+}
+
+static bool service_is_balanced(const struct version *v)
+{
+	return !v->shared_gateway && serving_pods(v->resolved).has_load_balancer;
+}
+
+static void types_compare(struct reader *r, const struct version *old, const struct version *fresh)
+{
+	const struct place place = cause_of(r->a, old, fresh, "service.type");
+	/* A member that stays is reached through the load balancer of its SharedGateway. */
+	const bool stays = str_eq(old->shared_gateway, fresh->shared_gateway);
+	const char *name = stays && fresh->shared_gateway ? fresh->shared_gateway : fresh->ref.name;
+	const bool before =
+		stays ? serving_pods(old->resolved).has_load_balancer : service_is_balanced(old);
+	const bool after = stays ? serving_pods(fresh->resolved).has_load_balancer
+				 : service_is_balanced(fresh);
+
+	if (before && !after)
+		reader_warn(r, CODE, place,
+			"the type of Service \"%s\" changes from LoadBalancer to ClusterIP, so calls to its load balancer will fail; first move its callers to an Ingress or HTTPRoute",
+			name);
+	else if (after && !before)
+		reader_warn(r, CODE, place,
+			"the type of Service \"%s\" changes from ClusterIP to LoadBalancer, so it gets an address outside of the cluster; to prevent that, set service.type: ClusterIP",
+			name);
+}
+
+void address_compare(struct arena *a, const struct version *old, const struct version *fresh,
+	struct toolkit_diagnostics *ret)
+{
+	struct reader r = { .a = a, .diagnostics = ret, .document = fresh->file };
+
+	if (!old->ref.name || !fresh->ref.name)
+		return;
+	const bool moves = !str_eq(old->shared_gateway, fresh->shared_gateway);
+	const bool are_known = gateway_is_known(old) && gateway_is_known(fresh);
+
+	if (moves && !(old->has_route && fresh->has_route))
+		reader_warn(&r, CODE, (struct place){ .path = "spec.sharedGateway" },
+			"API %s moves from %s to %s, so calls to its present load balancer will fail; first move its callers to an Ingress or HTTPRoute, whose host a move keeps",
+			fresh->ref.name, gateway_text(a, old), gateway_text(a, fresh));
+	else if (moves || are_known)
+		types_compare(&r, old, fresh);
+	if (are_known)
+		ports_compare(&r, old, fresh);
+	else if (moves)
+		vec_add(a, &ret->notes,
+			arena_printf(a,
+				"note: API %s: a move can change the port of its Service; to compare the ports, add %s to the files",
+				fresh->ref.name,
+				gateway_text(a, gateway_is_known(old) ? fresh : old)));
+}
