@@ -287,6 +287,16 @@ static struct check gateway_call_check(const struct inputs *in, const struct ser
 		call->host, (long long)call->port, in->name, in->name);
 }
 
+const char *backend_services_find_namesake(const struct inputs *in)
+{
+	struct check c = CHECK_NONE;
+
+	vec_foreach (const struct service_call *, call, &in->service_calls)
+		if (service_is_gateway(in, call->service.ref))
+			c = check_worse(c, gateway_call_check(in, call));
+	return c.message;
+}
+
 static struct check call_check(const struct inputs *in, const struct service_call *call)
 {
 	const struct ref ref = call->service.ref;

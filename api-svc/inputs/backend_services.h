@@ -28,6 +28,10 @@ void backend_services_need(const struct inputs *in, struct needs *n);
 /* Fails the condition BackendsReady if a Service or a port is missing. */
 struct check backend_services_check(const struct inputs *in);
 
+/* Returns the message of that check if a backend's Service has the API's name, and otherwise NULL.
+ * It needs no object of the cluster. */
+const char *backend_services_find_namesake(const struct inputs *in);
+
 /* Writes status.backendHosts. */
 void backend_services_record(struct plan *p, const struct inputs *in, bool rolled_out);
 

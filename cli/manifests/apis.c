@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "api-svc/image/build.h"
+#include "api-svc/inputs/backend_services.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
@@ -40,7 +41,8 @@ struct api_checker {
 	struct reader r;
 	struct place place; /* names the API in diagnostics */
 	struct inputs in;
-	struct json *notes; /* a set, as the keys of an object; NULL if objects are not checked */
+	const char *namesake; /* the operator's message about a backend with the API's name */
+	struct json *notes;   /* a set, as the keys of an object; NULL if objects are not checked */
 };
 
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
@@ -150,17 +152,11 @@ static void diagnostics_add(
 	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }
 
-static bool securities_are_all_jwt(const struct toolkit_inputs *in)
-{
-	for (size_t i = 0; i < in->n_securities; i++)
-		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
-			return false;
-	return true;
-}
-
-/* Repeats the operator's warnings about the Secrets of spec.backendSecrets. It works on a copy of
- * the inputs, because the other results of variables_check are reported elsewhere. */
-static void backend_secrets_check(struct api_checker *k, const struct contract *contract)
+/* Repeats the operator's warnings about the Secrets of spec.backendSecrets, and finds a backend
+ * with the API's name. It works on a copy of the inputs, because the other results of
+ * variables_check are reported elsewhere. */
+static void backends_check(
+	struct api_checker *k, const struct contract *contract, bool has_all_urls)
 {
 	struct inputs in = k->in;
 
@@ -169,8 +165,10 @@ static void backend_secrets_check(struct api_checker *k, const struct contract *
 	/* The files cannot tell the version of an image unless they state it. */
 	in.image_stage_version = stage_version_of_image(&in, in.api.image_stage_version == 0);
 	(void)variables_check(&in, contract);
+	k->namesake = backend_services_find_namesake(&in);
 	vec_foreach (const struct finding *, f, &in.findings.all)
-		if (f->kind == FINDING_UNUSED && str_eq(f->path, "spec.backendSecrets"))
+		if (has_all_urls && f->kind == FINDING_UNUSED &&
+			str_eq(f->path, "spec.backendSecrets"))
 			reader_warn(
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }
@@ -188,9 +186,6 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 	const struct contract *contract;
 	const char *scopes;
 
-	if (securities_are_all_jwt(&in) && !k->in.api.shared_gateway &&
-		k->in.api.backend_secrets.n == 0 && k->in.scan.rule_scopes.n == 0)
-		return; /* a JWT can have any claim and scope */
 	declared_complete(&k->in, &in, json_array(k->in.arena));
 	contract = toolkit_compile(scratch, &in, &found);
 	if (!contract)
@@ -198,8 +193,7 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 	if (k->in.api.shared_gateway)
 		member_validate_features(&k->in, contract);
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
-	if (k->in.api.backend_secrets.n > 0 && in.n_endpoints == k->in.n_endpoints)
-		backend_secrets_check(k, contract);
+	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
 	scopes = scopes_unrestricted(&k->in, contract, declared_portal_securities(c, &k->in, &in));
 	if (scopes)
 		vec_add(r.a, &ret->notes, arena_printf(r.a, PORTAL_UNRESTRICTED_SCOPES, scopes));
@@ -321,6 +315,23 @@ static void findings_check(struct api_checker *k)
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }
 
+/* Warns if another Service needs the name of the API or SharedGateway, which is also the name of
+ * the gateway's Service. */
+static void name_check(struct api_checker *k, const struct cluster *c)
+{
+	const struct json *service =
+		cluster_get(c, (struct ref){ KIND_SERVICE, k->in.ns, k->in.name });
+	const struct place place = field_place(k, "metadata.name");
+
+	/* An export of a namespace has the gateway's own Service. */
+	if (service && !str_eq(meta_label(service, LABEL_OWNER), k->in.name))
+		reader_warn(&k->r, "NameConflict", place,
+			"the files have a Service \"%s\", and the gateway's Service needs that name; rename the %s, such as to \"%s-api\", or that Service",
+			k->in.name, kind_info(k->in.world->root_ref.kind)->kind, k->in.name);
+	else if (k->namesake)
+		reader_warn(&k->r, "NameConflict", place, "%s", k->namesake);
+}
+
 /* A base path of a member of a SharedGateway. */
 struct member_path {
 	struct ref gateway;
@@ -373,6 +384,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 		build_compile(&k.in, &(struct build){ 0 });
 	diagnostics_add(&k.r, &k.in.diagnostics, false);
 	findings_check(&k);
+	name_check(&k, c);
 	member_paths_check(&k, member_paths);
 	drain_check(&k);
 	if (k.in.api.from_service && k.in.n_documents == 0)
@@ -390,9 +402,11 @@ static void shared_gateway_check(
 	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
 		.place = manifest_place(set->a, m),
 		.notes = set->notes };
+	const struct cluster *c = cluster_for(set, ref_of(m->object).ns);
 
-	cluster_read_api(cluster_for(set, ref_of(m->object).ns), cluster_ref(m->object), &k.in);
+	cluster_read_api(c, cluster_ref(m->object), &k.in);
 	findings_check(&k);
+	name_check(&k, c);
 	vec_foreach (const struct problem *, p, &k.in.problems)
 		problem_report(&k, p);
 }

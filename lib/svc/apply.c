@@ -205,9 +205,10 @@ static bool fence(struct plan *p, struct item *it, struct err *err)
 	it->name_is_taken = !is_ours(p, it);
 	if (it->name_is_taken)
 		return err_set(err, ERR_INVALID,
-			"%s already exists and %s: delete it, or give %s \"%s\" another name",
+			"%s already exists and %s: give %s \"%s\" another name, or delete the %s if nothing uses it",
 			ref_text(p->arena, it->ref), owner_text(p->arena, it->live),
-			kind_info(p->world->root_ref.kind)->kind, p->world->root_ref.name);
+			kind_info(p->world->root_ref.kind)->kind, p->world->root_ref.name,
+			kind_info(it->ref.kind)->kind);
 	if (!(it->plan->flags & PLAN_UNOWNED) && theirs > meta_generation(p->world->root))
 		return err_set(err, ERR_CONFLICT,
 			"%s was already written for the newer generation %lld",

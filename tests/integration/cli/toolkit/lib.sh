@@ -57,7 +57,7 @@ spec:
   definition: {configmapName: orders-openapi}
   basePath: /orders/v1
   publishedVersion: v1
-  backends: [{url: "http://orders:8000"}]
+  backends: [{url: "http://orders-app:8000"}]
   security: [staff]
   rateLimits: [per-user]
   cors: {allowOrigins: ["https://shop.example"]}

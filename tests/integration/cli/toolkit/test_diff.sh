@@ -490,7 +490,7 @@ test_diff_reads_the_fields_of_an_api() {
 	local edit text
 	cd "$(mktemp -d -p "$TMP")" || return
 	generated old
-	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders:8000/other/' 's|/audit|/log|' 's|//shop.example|//*.example|'; do
+	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders-app:8000/other/' 's|/audit|/log|' 's|//shop.example|//*.example|'; do
 		generated new "$edit"
 		toolkit diff old new --strict
 	done

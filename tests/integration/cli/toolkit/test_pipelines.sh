@@ -295,6 +295,26 @@ test_check_reads_the_fields_of_an_api() {
 	fails_with 1 'api/api.yaml: spec.sourceRanges.allow[0]: ' toolkit check api
 }
 
+test_check_warns_of_a_name_that_a_service_needs() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	api_write() {
+		echo "{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: shop, namespace: team},
+		       spec: {security: [absent], routes: [{path: /*, backends: [{url: '$1'}]}]}}" | tr -d '\t' >api.yaml
+	}
+	local url
+	for url in http://shop:8000 http://shop.team.svc.cluster.local; do
+		api_write "$url"
+		fails_with 1 'rename the API, such as to "shop-api"' toolkit check --strict .
+	done
+	api_write http://shop.other.svc:8000
+	toolkit check --strict .
+	echo '{apiVersion: v1, kind: Service, metadata: {name: shop, namespace: other}}' >service.yaml
+	toolkit check --strict .
+	sed -i s/other/team/ service.yaml
+	toolkit check .
+	fails_with 1 'the files have a Service "shop"' toolkit check --strict .
+}
+
 test_check_notes_a_timeout_that_outlasts_a_rollout() {
 	cd "$(mktemp -d -p "$TMP")" || return
 	notes() { # FIELDS

@@ -159,7 +159,7 @@ static void a_backends_service_with_the_name_of_the_api_is_left_alone(void **sta
 
 	service_put(s, "shop", "store", "{'ports':[{'port':8000}]}");
 	backend_set(s, "http://store:8000");
-	assert_non_null(strstr(problem(s), "give API \"store\" another name"));
+	assert_non_null(strstr(problem(s), "operator: give API \"store\" another name, or delete"));
 	served_says(s, "BackendsReady", "rename the API, such as to \"store-api\"");
 	served_assert_lacks(s, served_get(s, KIND_SERVICE, "store"), "9095");
 	assert_null(served_get(s, KIND_DEPLOYMENT, "store"));
