@@ -276,7 +276,8 @@ static void route_note(struct arena *a, const struct explained *x, struct json *
 
 	if (x->op->route)
 		json_add_str(a, notes,
-			arena_printf(a, "route %s%s", x->op->route->name,
+			arena_printf(a, "route %s%s%s", x->op->route->name,
+				x->op->route->takes_undocumented ? " for undocumented calls" : "",
 				is_unvalidated ? ", which is not validated" : ""));
 }
 

@@ -5,6 +5,7 @@
 
 #include "compiler/openapi/model.h"
 #include "compiler/setting/rate_limits.h"
+#include "compiler/setting/sign_in.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -249,4 +250,22 @@ void limits_drop_built_in(
 			is_caller_limit_built_in && is_address_limit_built_in;
 	api->skips_caller_limit &= is_caller_limit_built_in;
 	api->skips_address_limit &= is_address_limit_built_in;
+}
+
+void limits_note_open_routes(struct model *m, const struct policies *p)
+{
+	struct reader *r = &m->reader;
+	struct contract_api api = m->contract;
+
+	if (m->routes.n == 0 || !tier_is_built_in(r->a, p, POLICY_UNAUTHENTICATED))
+		return;
+	limits_drop_built_in(r->a, p, m, &api);
+	if (!api_limits_addresses(&api))
+		return;
+	vec_foreach (const struct model_path *, path, &m->paths)
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			if (op->route && model_operation_is_open(op))
+				reader_note(r, op->place,
+					"is open, and has the built-in limit of 500 calls a minute for each address, because the API has a document; "
+					"to replace that limit, set spec.rateLimits, where [] means none");
 }

@@ -32,4 +32,8 @@ void limits_drop_built_in(
  * author may expect one counter. p may be NULL. */
 void limits_note_separate_counters(struct model *m, const struct policies *p);
 
+/* Adds a note for each open route that has the built-in limit for addresses. One page of a web
+ * application can need dozens of calls. */
+void limits_note_open_routes(struct model *m, const struct policies *p);
+
 #endif

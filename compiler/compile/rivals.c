@@ -33,8 +33,8 @@ struct backend_route {
 	struct model *model;
 	struct model_operation *op; /* NULL if an overlay has removed it */
 	unsigned int methods;
-	/* For an entry of spec.routes: the methods that its path does not send here. A call with
-	 * one of them must not get here past the entry's guards either. */
+	/* The methods that its path does not send here. A route's call with one of them must not
+	 * get here past its guards either. It is 0 for a document that no route complements. */
 	unsigned int withheld;
 	struct vec keys; /* of operation_backend_keys, if the API has spec.routes */
 	const char *authority;
@@ -122,8 +122,10 @@ static struct backend_route *route_add(
 	r->methods = op ? op->method : p->removed;
 	if (r->methods & METHOD_GET)
 		r->methods |= METHOD_HEAD;
-	if (op && op->route)
+	if (op && (op->route || m->contract.has_partial_document))
 		r->withheld = methods_withheld(m, p, op);
+	else if (m->contract.has_partial_document)
+		r->withheld = methods_withheld(m, p, operation_removed(m, METHOD_GET, p->template));
 	if (m->routes.n > 0)
 		r->keys = operation_backend_keys(
 			m, op ? op : &(struct model_operation){ .production = m->production });
@@ -276,7 +278,9 @@ static bool pair_shares_backend(const struct backend_route *own, const struct ba
  * because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
-	if (own == other || !(own->methods & (other->methods | other->withheld)) ||
+	const unsigned int withheld = pair_has_listed_route(own, other) ? other->withheld : 0;
+
+	if (own == other || !(own->methods & (other->methods | withheld)) ||
 		!paths_may_overlap(own, other) || !pair_shares_backend(own, other))
 		return false;
 	return route_has_backend_path(own) || route_has_backend_path(other) ||
@@ -399,14 +403,34 @@ static void omitted_paths_check(const struct backend_route *own, const struct ba
 	struct reader *r = &own->model->reader;
 
 	if (!own->op->route || own->move == MOVE_NONE || operation_is_closed(own->op) ||
-		(other->op && other->op->route) ||
+		operation_takes_undocumented(own->op) || (other->op && other->op->route) ||
 		!template_covers(own->path.template, other->path.template) ||
 		template_covers(other->path.template, own->path.template) ||
 		!backend_keys_overlap(&own->keys, &other->keys))
 		return;
 	reader_warn(r, "InvalidRoute", place_get(r, own->op->place, "path"),
-		"leads to %.200s at the document's backend, and so publishes the paths there that the document omits; write a narrower backendPath, such as /static/*, or other backends",
+		"leads to %.200s at the document's backend, and so publishes the paths there that the document omits; write a narrower backendPath, such as /static/*, or other backends, or add undocumented: true if you want that",
 		own->path.template);
+}
+
+static bool level_refuses(enum validation_level level, bool default_refuses)
+{
+	return level == VALIDATION_ENFORCE || (level == VALIDATION_COMPATIBLE && default_refuses);
+}
+
+/* Returns whether a route's call would avoid what the documented operation `strict` checks. That
+ * counts only beside a partial document, whose purpose these checks are. */
+static bool pair_avoids_document(const struct guard_pair *pair)
+{
+	const struct contract_api *api = &pair->strict_model->contract;
+	const struct contract_operation *op = &pair->strict->contract;
+	const struct contract_validation levels = validation_of(api, op);
+
+	if (!api->has_partial_document || pair->strict->route || !pair->lax->route)
+		return false;
+	return guard_find_weakened(pair) ||
+	       level_refuses(levels.requests, pair->settings->validate_requests) ||
+	       level_refuses(levels.responses, pair->settings->validate_responses);
 }
 
 /* Works like pair_check if one of the two is an entry of spec.routes. */
@@ -423,6 +447,8 @@ static bool listed_pair_check(
 
 	if (!route_always_reaches(own, other)) {
 		if (loss_find(&pair) || (has_method && root_decides_by_operation(other->model)))
+			return true;
+		if (has_method && pair_avoids_document(&pair))
 			return true;
 		if (own->op->route && has_method &&
 			templates_overlap(own->path.template, other->path.template))

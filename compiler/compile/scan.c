@@ -243,8 +243,10 @@ void toolkit_check_inputs(
 	routes_check(&models);
 	prefixes_check(&models);
 	rivals_find(&whole, &models, &in->settings);
-	vec_foreach (struct model *, m, &models)
+	vec_foreach (struct model *, m, &models) {
 		head_check_guards(m);
+		limits_note_open_routes(m, in->policies);
+	}
 }
 
 static void url_variables_add(struct arena *a, const struct model_endpoint *e, struct vec *to)

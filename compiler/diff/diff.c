@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "compiler/diff/defaults.h"
 #include "compiler/diff/message.h"
 #include "compiler/diff/path.h"
 #include "compiler/diff/routes.h"
@@ -20,6 +21,7 @@
 #include "compiler/extension.h"
 #include "compiler/lint/matches.h"
 #include "compiler/route/put.h"
+#include "compiler/route/undocumented.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -42,6 +44,8 @@ static void settings_compare(
 		const struct place was = setting_source(d->old_model, old, row);
 		const struct place now = setting_source(d->fresh_model, fresh, row);
 
+		if (!old && diff_default_is_kept(d, row))
+			continue;
 		if (!diff_values_are_equal(d, setting_own_value(d->old_model, old, row),
 			    setting_own_value(d->fresh_model, fresh, row)))
 			/* Report at the new source, or at the API's old field if the setting is
@@ -120,8 +124,7 @@ static bool route_keeps_calls(struct diff *d, const struct model_path *old,
 {
 	if (!diff_path_gets_calls(d, d->old_model, old, added->template, method))
 		return true;
-	return fresh && fresh->is_route && added->is_route &&
-	       route_fallback_methods(d->fresh_model, added, fresh) & method;
+	return fresh && route_fallback_methods(d->fresh_model, added, fresh) & method;
 }
 
 /* Compares an old path with a new one that takes some of its calls. The first matching path wins,
@@ -157,6 +160,18 @@ static void removal_report(struct diff *d, const struct model_operation *op, boo
 	const struct model_operation *heir = is_hidden ? NULL : diff_find_heir(d, op);
 	const char *name = op->route ? arena_printf(d->a, "%s ", operation_describe(d->a, op)) : "";
 
+	if (!op->route && !is_hidden && d->fresh_model->contract.has_partial_document &&
+		diff_spend(d, d->fresh_model->paths.n)) {
+		const struct model_operation *taker =
+			undocumented_find_taker(d->fresh_model, op->method, op->template);
+
+		if (taker) {
+			reader_refuse(d->old, "OperationRemoved", op->place,
+				"was removed, so its calls go to %s, which does not validate them",
+				operation_describe(d->a, taker));
+			return;
+		}
+	}
 	if (!heir) {
 		reader_refuse(d->old, "OperationRemoved", op->place, "%s%s", name,
 			is_hidden ? "is hidden now" : "was removed");
@@ -345,6 +360,7 @@ static void models_compare(
 	d.walk = arena_alloc(a, sizeof(*d.walk));
 	roots_compare(&d, old, fresh);
 	rows_compare(&d);
+	diff_defaults(&d);
 	diff_schemes(&d, old);
 	/* An error up to here concerns the whole API, and so breaks every operation. */
 	breaks_all = found->errors > errors;

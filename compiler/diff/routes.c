@@ -9,19 +9,8 @@
 bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_path *path,
 	const char *template, enum method method)
 {
-	if (!templates_overlap(template, path->template) || !diff_spend(d, m->paths.n))
-		return false;
-	const char *common = templates_intersect(d->a, template, path->template);
-
-	vec_foreach (const struct model_path *, narrower, &m->paths) {
-		if (!template_covers(narrower->template, common) ||
-			!route_template_precedes(narrower->template, path->template))
-			continue;
-		if (!narrower->is_route || !path->is_route ||
-			!(route_fallback_methods(m, narrower, path) & method))
-			return false;
-	}
-	return true;
+	return templates_overlap(template, path->template) && diff_spend(d, m->paths.n) &&
+	       path_gets_calls(m, path, template, method);
 }
 
 /* Returns the operation of a new path if it is an heir of `old`, and one of them is a route. */

@@ -614,6 +614,8 @@ struct json *explained_lines(const struct explained *subject)
 
 	line_add(&w, route ? "route" : "operation", route ? route->name : subject->op->id,
 		place_text(&w, subject->op->place));
+	if (route && route->takes_undocumented)
+		line_add(&w, "undocumented", "true", place_text(&w, subject->op->place));
 	if (!subject->compiled) {
 		line_add(&w, "hidden", "true", source_text(&w, subject->op, "x-apim-hidden", ""));
 		return w.lines;

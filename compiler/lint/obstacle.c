@@ -54,6 +54,8 @@ bool operation_is_in_maintenance(const struct model_operation *op)
 static bool operation_is_compared(
 	const struct model_operation *op, const struct model_operation *other)
 {
+	if (!op->route && operation_takes_undocumented(other))
+		return templates_overlap(op->template, other->template);
 	if (!op->route && str_ends(op->template, "/*") && op->method == other->method)
 		return str_ends(other->template, "}") &&
 		       template_covers(op->template, other->template);
@@ -70,7 +72,8 @@ static bool operation_is_compared(
 /* Returns whether the value may state an exception from the setting of another operation. */
 static bool use_states_exception(const struct rule_use *use)
 {
-	if (!use->op->route && use->op->method != METHOD_HEAD && !str_ends(use->op->template, "/*"))
+	if (!use->op->route && use->op->method != METHOD_HEAD &&
+		!str_ends(use->op->template, "/*") && !use->m->contract.has_partial_document)
 		return false;
 	vec_foreach (const struct model_path *, p, &use->m->paths)
 		vec_foreach (const struct model_operation *, other, &p->operations) {

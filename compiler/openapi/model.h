@@ -130,6 +130,7 @@ struct model_route {
 	const char *template;	/* decoded */
 	unsigned int methods;	/* without HEAD, and without those of another route for this path */
 	bool lists_methods;
+	bool takes_undocumented; /* see compiler/route/undocumented.h */
 	bool has_last_slash;
 };
 
@@ -174,6 +175,11 @@ struct model_operation {
 	struct vec examples; /* struct contract_example *: they answer instead of an endpoint */
 	struct operation_bodies *bodies; /* body.c; NULL: not validated */
 };
+
+static inline bool operation_takes_undocumented(const struct model_operation *op)
+{
+	return op->route && op->route->takes_undocumented;
+}
 
 struct model_path {
 	struct place place;

@@ -9,6 +9,7 @@
 #include "compiler/policy/precedence.h"
 #include "compiler/route/closed_methods.h"
 #include "compiler/route/loss.h"
+#include "compiler/route/undocumented.h"
 #include "compiler/route/wider.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
@@ -40,10 +41,12 @@ static struct guard_pair pair_of(const struct check *c, const struct model_opera
 
 /* ---- documented paths ---- */
 
-/* Refuses a route that covers a documented path of its own backend. */
+/* Refuses a route that covers a documented path of its own backend, unless it is meant to. */
 static bool document_is_kept(const struct check *c, const struct entry *own,
 	const struct model_operation *op, const struct entry *documented)
 {
+	if (operation_takes_undocumented(op))
+		return true;
 	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
 		const struct model_operation *other =
 			operation_find(c, documented->path, (enum method)method);
@@ -52,7 +55,7 @@ static bool document_is_kept(const struct check *c, const struct entry *own,
 			continue;
 		return reader_refuse(&c->m->reader, "InvalidRoute", op->place,
 			"%.200s covers the documented path %.200s and has the same backend, so it would publish the paths that the document omits; "
-			"write a narrower path or other backends, or guard the documented operations with a rule such as {match: \"%.200s\"} in spec.operations",
+			"if you want that, add undocumented: true; otherwise write a narrower path or other backends, or guard the documented operations with a rule such as {match: \"%.200s\"} in spec.operations",
 			op->template, other->template,
 			str_ends(own->template, "/*") && !str_eq(own->template, "/*") ? op->template
 										      : "*");
@@ -110,6 +113,29 @@ static void general_check(
 	}
 }
 
+/* ---- routes for undocumented calls ---- */
+
+/* Checks one method of a route with `undocumented: true` against a documented path that overlaps
+ * it. The backends do not matter, because the author has said that both belong together. */
+static void partial_document_check(const struct check *c, const struct entry *own,
+	const struct entry *documented, enum method method)
+{
+	/* A route has no HEAD, because its GET serves that method. */
+	const struct model_operation *op =
+		operation_find(c, own->path, method == METHOD_HEAD ? METHOD_GET : method);
+	const struct guard_pair pair = pair_of(c, op, operation_find(c, documented->path, method));
+
+	if (!op || !operation_takes_undocumented(op) || !pair.lax)
+		return;
+	if (!route_template_precedes(documented->template, own->template))
+		reader_refuse(&c->m->reader, "InvalidRoute", op->place,
+			"%.200s is at least as specific as the documented path %.200s, so it would take calls that the document describes; write a wider path",
+			op->template, pair.lax->template);
+	else if (!pair.lax->is_hidden && !pair.lax->contract.fixed_response &&
+		 !calls_are_intercepted(c, documented, own, &pair))
+		loss_report(&pair, "whose calls it takes");
+}
+
 /* ---- siblings ---- */
 
 /* Returns whether the templates are equal, except that `sibling` ends with a parameter in place of
@@ -153,6 +179,8 @@ static void pair_check(const struct check *c, const struct entry *own, const str
 	const bool is_sibling =
 		templates_are_siblings(c->m->reader.a, own->template, other->template);
 
+	for (unsigned int m = METHOD_GET; !other->path->is_route && m < METHOD_OTHER; m <<= 1)
+		partial_document_check(c, own, other, (enum method)m);
 	vec_foreach (const struct model_operation *, op, &own->path->hidden_operations)
 		if (covers_document)
 			(void)document_is_kept(c, own, op, other);
@@ -204,6 +232,8 @@ static void model_check(struct model *m)
 	wider_pairs_warn(m);
 	encoded_slashes_check(m);
 	closed_methods_note(m);
+	if (m->contract.has_partial_document)
+		undocumented_check_rules(m);
 }
 
 void routes_check(const struct vec *models)

@@ -34,7 +34,7 @@ static const struct model_operation *closed_operation_find(
 	struct model *m, const struct model_path *narrow, enum method method)
 {
 	/* The gateway answers OPTIONS itself. */
-	if (method == METHOD_OPTIONS || model_path_find_operation(narrow, method))
+	if (method == METHOD_OPTIONS || path_operation(m, narrow, method))
 		return NULL;
 	const struct model_path *wide = wider_find(m, narrow, method);
 
@@ -42,6 +42,8 @@ static const struct model_operation *closed_operation_find(
 		return NULL;
 	const struct model_operation *op = model_path_find_operation(wide, method);
 
+	if (!narrow->is_route && !operation_takes_undocumented(op))
+		return NULL;
 	return operation_is_closed(op) ? NULL : op;
 }
 
@@ -65,6 +67,14 @@ static void note_add(struct model *m, const struct model_path *narrow,
 	const struct model_operation *wide, const char *methods)
 {
 	struct arena *a = m->reader.a;
+
+	if (!narrow->is_route) {
+		reader_note(&m->reader, narrow->place,
+			arena_printf(a,
+				"answers %s with 405, because the route %.200s has weaker guards; document these methods if the backend serves them",
+				methods, wide->route->name));
+		return;
+	}
 	const char *settings = settings_copy(a, wide, narrow->template);
 	const bool is_short = strlen(settings) <= MAX_SETTINGS_BYTES;
 
@@ -118,6 +128,6 @@ static bool path_calls_backend(const struct model_path *p)
 void closed_methods_note(struct model *m)
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (p->is_route && path_calls_backend(p))
+		if ((p->is_route || m->contract.has_partial_document) && path_calls_backend(p))
 			path_check(m, p);
 }

@@ -5,7 +5,8 @@
 #include "compiler/openapi/model.h"
 
 /* Adds a note for each route whose other methods get 405 although a wider route has them. The note
- * has the route that would pass them on. */
+ * has the route that would pass them on. A documented path below a route with `undocumented: true`
+ * gets a note, too. */
 void closed_methods_note(struct model *m);
 
 #endif

@@ -154,6 +154,14 @@ static struct loss loss_collect(const struct guard_pair *pair, bool accepts_exce
 	return loss;
 }
 
+const char *operation_holder_text(struct arena *a, const struct model_operation *op)
+{
+	if (op->route)
+		return "this route";
+	return arena_printf(a, "a rule with match: \"%s %.200s\" in spec.operations",
+		method_name(op->method), op->template);
+}
+
 const char *loss_describe(const struct guard_pair *pair, const char *relation)
 {
 	struct reader *r = &pair->lax_model->reader;
@@ -162,9 +170,9 @@ const char *loss_describe(const struct guard_pair *pair, const char *relation)
 	if (!loss.lacking)
 		return NULL;
 	return arena_printf(r->a,
-		"lacks %s of %s, %s; add %s to this route, or make it an exception with %s",
-		loss.lacking, operation_describe(r->a, pair->strict), relation, loss.keeping,
-		loss.dropping);
+		"lacks %s of %s, %s; add %s to %s, or make it an exception with %s", loss.lacking,
+		operation_describe(r->a, pair->strict), relation, loss.keeping,
+		operation_holder_text(r->a, pair->lax), loss.dropping);
 }
 
 void loss_warn_access(const struct guard_pair *pair, const char *relation)
@@ -199,9 +207,10 @@ void loss_warn(const struct guard_pair *pair, const char *relation)
 		if (!f || g->flags & GUARD_OF_ACCESS || field_is_stated(pair, f->field))
 			continue;
 		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, f->field),
-			"lacks %s of %s, %s; add %s: %s to this route, or make it an exception with %s: %s",
+			"lacks %s of %s, %s; add %s: %s to %s, or make it an exception with %s: %s",
 			g->find_lacking(pair), operation_describe(r->a, pair->strict), relation,
-			f->field, value_of(pair, g), f->field, f->exception);
+			f->field, value_of(pair, g), operation_holder_text(r->a, pair->lax),
+			f->field, f->exception);
 	}
 }
 

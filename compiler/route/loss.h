@@ -16,6 +16,9 @@ const struct model_operation *path_operation(
 /* Returns whether the operation calls no backend, because it is hidden or has `respond`. */
 bool operation_is_closed(const struct model_operation *op);
 
+/* Says where the author can set a field for the operation: in its route, or in a rule. */
+const char *operation_holder_text(struct arena *a, const struct model_operation *op);
+
 /* Names the first of those guards that pair->lax lacks, or returns NULL. */
 const char *loss_find(const struct guard_pair *pair);
 

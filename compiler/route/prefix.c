@@ -53,9 +53,7 @@ static unsigned int methods_reaching(const struct check *c, size_t i)
 			(!p->spanning || contract_template_takes_rest(p->template, p->spanning));
 
 		if (takes_all && route_template_precedes(template, c->templates[i]))
-			methods &= p->is_route && wide->is_route
-					   ? route_fallback_methods(c->m, p, wide)
-					   : 0;
+			methods &= route_fallback_methods(c->m, p, wide);
 	}
 	return methods;
 }

@@ -57,7 +57,7 @@ static bool call_may_fall(
 	vec_foreach (const struct model_operation *, op, &narrow->operations) {
 		if (!loss_find(&(struct guard_pair){ m, m, op, wide, NULL }))
 			continue;
-		if (!page_is_apart(m, wide, op))
+		if (!op->route || !page_is_apart(m, wide, op))
 			return false;
 		is_weaker = true;
 	}
@@ -73,11 +73,28 @@ unsigned int route_fallback_methods(
 		const struct model_operation *op =
 			model_path_find_operation(wide, (enum method)method);
 
-		if (op && !model_path_find_operation(narrow, (enum method)method) &&
+		if (!op || !op->route || model_path_find_operation(narrow, (enum method)method))
+			continue;
+		if ((narrow->is_route || operation_takes_undocumented(op)) &&
 			call_may_fall(m, op, narrow))
 			methods |= method;
 	}
 	return methods;
+}
+
+bool path_gets_calls(
+	struct model *m, const struct model_path *path, const char *template, enum method method)
+{
+	if (!templates_overlap(template, path->template))
+		return false;
+	const char *common = templates_intersect(m->reader.a, template, path->template);
+
+	vec_foreach (const struct model_path *, narrower, &m->paths)
+		if (template_covers(narrower->template, common) &&
+			route_template_precedes(narrower->template, path->template) &&
+			!(route_fallback_methods(m, narrower, path) & method))
+			return false;
+	return true;
 }
 
 /* `templates` has the result of template_comparable for each path. */
@@ -138,9 +155,9 @@ void routes_put(struct model *m, struct contract_api *api)
 
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
-		if (!p->is_route)
-			continue;
-		api->paths[p_i].bare_methods = path_bare_methods(m, p);
-		fallbacks_put(m, templates, p_i, &api->paths[p_i]);
+		if (p->is_route)
+			api->paths[p_i].bare_methods = path_bare_methods(m, p);
+		if (p->is_route || m->contract.has_partial_document)
+			fallbacks_put(m, templates, p_i, &api->paths[p_i]);
 	}
 }

@@ -5,10 +5,15 @@
 
 #include "compiler/openapi/model.h"
 
-/* Returns the methods (enum method) that `narrow` lacks, and that `wide` has with guards that are
- * no weaker than any of `narrow`. GET also counts if both have backends, and share none. */
+/* Returns the methods (enum method) that `narrow` lacks, and that a route of `wide` has with guards
+ * that are no weaker than any of `narrow`. Between two routes, GET also counts if both have
+ * backends, and share none. If `narrow` is documented, the route must have `undocumented: true`. */
 unsigned int route_fallback_methods(
 	struct model *m, const struct model_path *narrow, const struct model_path *wide);
+
+/* Returns whether some calls that match the template get to `path`, past all narrower paths. */
+bool path_gets_calls(
+	struct model *m, const struct model_path *path, const char *template, enum method method);
 
 /* `api` must have the model's paths and operations, in the same order. Does nothing if the model
  * has no routes. */

@@ -5,6 +5,7 @@
 #include "compiler/openapi/pattern.h"
 #include "compiler/setting/row.h"
 #include "compiler/setting/rule.h"
+#include "compiler/setting/value.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -12,6 +13,7 @@
 
 enum {
 	ROUTES_STAGE_VERSION = 9,
+	UNDOCUMENTED_STAGE_VERSION = 10,
 	MAX_PATH_BYTES = 1024,
 	DEFAULT_METHODS = METHOD_GET | METHOD_POST | METHOD_PUT | METHOD_PATCH | METHOD_DELETE |
 			  METHOD_OPTIONS,
@@ -78,6 +80,15 @@ static bool methods_read(struct reader *r, struct place p, struct model_route *r
 	return true;
 }
 
+static void undocumented_read(struct model *m, struct place p, struct model_route *route)
+{
+	if (!p.at)
+		return;
+	stage_need_raise(&m->need, UNDOCUMENTED_STAGE_VERSION, place_settle(&m->reader, p).path);
+	route->takes_undocumented = value_flag(&m->reader, p);
+	m->contract.has_partial_document |= route->takes_undocumented && !m->is_stub;
+}
+
 static const char *name_of(struct arena *a, const struct model_route *route)
 {
 	const char *name = route->template;
@@ -112,6 +123,7 @@ static void settings_read(struct model *m, struct place p, struct model_route *r
 
 	json_remove(settings, "path");
 	json_remove(settings, "methods");
+	json_remove(settings, "undocumented");
 	rule_field_refuse(r, p, settings, "match");
 	rule_field_refuse(r, p, settings, "optional");
 	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
@@ -164,6 +176,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 		return NULL;
 	}
 	route->name = name_of(r->a, route);
+	undocumented_read(m, place_get(r, p, "undocumented"), route);
 	settings_read(m, p, route);
 	return route;
 }

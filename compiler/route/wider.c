@@ -29,7 +29,7 @@ static void pair_add(struct search *s, struct wider_pair pair)
 static const struct model_operation *general_find(
 	const struct model_path *p, const struct model_operation *op)
 {
-	if (!op->route->lists_methods || op->method == METHOD_QUERY)
+	if (!op->route || !op->route->lists_methods || op->method == METHOD_QUERY)
 		return NULL;
 	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
 		const struct model_operation *other =
@@ -70,8 +70,22 @@ static void operation_add(struct search *s, size_t own, const struct model_opera
 		const struct wider_pair pair = { op, path_operation(s->m, p, op->method),
 			templates_intersect(s->m->reader.a, s->templates[p_i], template) };
 
-		if (pair.wide && !pair_is_intercepted(s, own, p_i, &pair))
+		if (pair.wide && (op->route || operation_takes_undocumented(pair.wide)) &&
+			!pair_is_intercepted(s, own, p_i, &pair))
 			pair_add(s, pair);
+	}
+}
+
+/* Adds the pairs of a documented path, including those of the operations that an overlay removed.
+ */
+static void documented_add(struct search *s, size_t own)
+{
+	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+		const struct model_operation *op =
+			path_operation(s->m, s->m->paths.at[own], (enum method)method);
+
+		if (op)
+			operation_add(s, own, op);
 	}
 }
 
@@ -82,6 +96,8 @@ struct vec wider_pairs(const struct model *m)
 	struct search s = { m, .templates = templates_comparable(m) };
 
 	vec_foreach (const struct model_path *, p, &m->paths) {
+		if (!p->is_route && m->contract.has_partial_document)
+			documented_add(&s, p_i);
 		if (!p->is_route)
 			continue;
 		vec_foreach (const struct model_operation *, op, &p->operations)
@@ -94,19 +110,29 @@ struct vec wider_pairs(const struct model *m)
 
 /* ---- warnings ---- */
 
+/* A documented operation gets its settings from a rule, which a message must name. */
+static const char *rule_hint(struct arena *a, const struct wider_pair *pair)
+{
+	return pair->narrow->route
+		       ? ""
+		       : arena_printf(a, " to %s", operation_holder_text(a, pair->narrow));
+}
+
 static void backends_check(struct model *m, const struct wider_pair *pair)
 {
 	struct reader *r = &m->reader;
 	const struct json *wide = setting_place(m, pair->wide, "x-apim-backends").at;
 
 	if (!wide || setting_place(m, pair->narrow, "x-apim-backends").at ||
+		pair->narrow->production != m->production ||
 		json_equal(wide, setting_place(m, NULL, "x-apim-backends").at))
 		return;
 	const char *text = json_text(r->a, wide);
 
 	reader_warn(r, "InvalidRoute", place_get(r, pair->narrow->place, "backends"),
-		"is missing, so this route sends calls of %s to the API's backend; add backends: %s, or repeat the API's backends here",
-		operation_describe(r->a, pair->wide), strlen(text) <= 200 ? text : "[…]");
+		"is missing, so this %s sends calls of %s to the API's backend; add backends: %s%s, or repeat the API's backends here",
+		pair->narrow->route ? "route" : "operation", operation_describe(r->a, pair->wide),
+		strlen(text) <= 200 ? text : "[…]", rule_hint(r->a, pair));
 }
 
 static void backend_path_check(struct model *m, const struct wider_pair *pair)
@@ -117,8 +143,8 @@ static void backend_path_check(struct model *m, const struct wider_pair *pair)
 
 	if (!pair->narrow->contract.backend_path && !str_eq(moved, own))
 		reader_warn(r, "InvalidRoute", place_get(r, pair->narrow->place, "backendPath"),
-			"is missing, so the backend gets another path than from %s; add backendPath: \"%.200s\", or backendPath: \"%.200s\" to send the path unchanged",
-			operation_describe(r->a, pair->wide), moved, own);
+			"is missing, so the backend gets another path than from %s; add backendPath: \"%.200s\"%s, or backendPath: \"%.200s\" to send the path unchanged",
+			operation_describe(r->a, pair->wide), moved, rule_hint(r->a, pair), own);
 }
 
 /* Warns if the narrower route sends its calls elsewhere only because it inherits nothing. */
@@ -142,7 +168,8 @@ void wider_pairs_warn(struct model *m)
 	vec_foreach (const struct wider_pair *, pair, &pairs) {
 		if (operation_is_closed(pair->narrow))
 			continue;
-		if (!operations_share_backend(m, pair->narrow, pair->wide))
+		/* route/check.h refuses a documented operation that lacks a guard. */
+		if (pair->narrow->route && !operations_share_backend(m, pair->narrow, pair->wide))
 			loss_warn_access(
 				&(struct guard_pair){ m, m, pair->wide, pair->narrow, NULL },
 				"whose calls it takes to another backend");

@@ -1,12 +1,13 @@
 /* Relates each route to the next wider routes and operations, whatever their backends are. Those
- * would get its calls if it were removed. */
+ * would get its calls if it were removed. A documented operation is related in the same way to the
+ * routes with `undocumented: true`. */
 #ifndef COMPILER_ROUTE_WIDER_H
 #define COMPILER_ROUTE_WIDER_H
 
 #include "compiler/openapi/model.h"
 
 struct wider_pair {
-	const struct model_operation *narrow; /* of a route; it may be hidden */
+	const struct model_operation *narrow; /* it may be hidden */
 	const struct model_operation *wide;   /* it may be hidden, or removed by an overlay */
 	const char *common;		      /* a template for those calls, in lower case */
 };

@@ -173,7 +173,7 @@ static bool target_is_clear(struct decision *d)
 	d->verdict->routed_path = d->target.sent;
 	if (method == METHOD_OPTIONS)
 		method = preflight_route(d);
-	if (d->route.path && d->route.path->is_route && !d->answers_preflight)
+	if (d->route.path && path_may_be_skipped(d->route.path) && !d->answers_preflight)
 		route_fall_through(d->core->routes, &d->target, method, &d->route);
 	refusal = route_refusal(d->a, d->core->routes, &d->route, &d->target, method);
 	/* Only an address that may call the API learns about its settings. */

@@ -434,7 +434,7 @@ enum path_ending {
 	PATH_ENDS_IN_SLASH = 1 << 1,
 };
 
-/* A wider route that may take the calls whose method a narrower route lacks. */
+/* A wider route that may take the calls whose method a narrower path lacks. */
 struct contract_fallback {
 	uint32_t path;	  /* index into the API's paths */
 	uint32_t methods; /* those that it may take */
@@ -545,6 +545,7 @@ struct contract_api {
 	bool skips_caller_limit;      /* only Default does not */
 	bool skips_address_limit;     /* only Unauthenticated does not */
 	bool has_only_routes;	      /* the API has no document */
+	bool has_partial_document;    /* a route takes the calls that the document omits */
 	bool forwards_health;	      /* its route gets /health, because no probe calls that path */
 	struct contract_hooks hooks;  /* of all operations */
 	struct source_ranges *source_ranges; /* NULL: every address may call */

@@ -239,6 +239,7 @@ static const struct row api_rows[] = {
 	{ "skipsCallerLimit", ROW_FLAG, ONE(skips_caller_limit) },
 	{ "skipsAddressLimit", ROW_FLAG, ONE(skips_address_limit) },
 	{ "hasOnlyRoutes", ROW_FLAG, ONE(has_only_routes) },
+	{ "hasPartialDocument", ROW_FLAG, ONE(has_partial_document) },
 	{ "forwardsHealth", ROW_FLAG, ONE(forwards_health) },
 	{ "cost", ROW_WORD, ONE(cost), WORDS(cost_places, "llm or header") },
 	{ "costHeader", ROW_TEXT, ONE(cost_header), .max = 128, A_HEADER },

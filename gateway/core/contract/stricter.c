@@ -217,6 +217,15 @@ static bool validation_is_enforced(struct api_operation o)
 	       (o.operation->request && level != VALIDATION_REPORT);
 }
 
+/* Returns whether the operation refuses any invalid request or response. */
+static bool document_is_enforced(const struct contract_operation *op)
+{
+	const struct contract_validation levels = op->applied_validation;
+
+	return (!op->route && levels.requests == VALIDATION_ENFORCE) ||
+	       (op->n_answers > 0 && levels.responses != VALIDATION_REPORT);
+}
+
 /* An authorization service or an API's request hook always counts as stricter, because it may
  * decide by the operation. So does an operation's rate limit, which has its own counter. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
@@ -225,6 +234,8 @@ bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
 	const struct contract_api *api = theirs.api;
 
 	if (api != ours.api && (api->tier.name || api->rate_limits.n > 0 || api->hooks.response))
+		return true;
+	if (api->has_partial_document && our_op->route && document_is_enforced(their_op))
 		return true;
 	return api->authorization || api->hooks.request ||
 	       hooks_are_stricter(&their_op->hooks, &our_op->hooks) || their_op->tier.name ||

@@ -54,7 +54,7 @@ enum compared_rules {
 	ACCESS_RULES, /* without rate limits, hooks and validation */
 };
 
-/* Returns whether a path of spec.routes that lacks the request's method would refuse the request
+/* Returns whether a path that lacks the request's method would refuse the request
  * rather than leave it to the gateway's route. */
 static bool route_withholds_method(const struct reading *r, const struct route *other)
 {
@@ -100,10 +100,14 @@ static bool route_is_stricter(
 		return false;
 	if (other->path->hidden & r->method)
 		return true;
-	if (other->path->is_route && !path_has_method(other->path, r->method))
+	/* Beside a partial document, a route serves the methods that a documented path omits. */
+	const bool may_withhold = other->path->is_route ||
+				  (ours.operation->route && other->api->has_partial_document);
+
+	if (may_withhold && !path_has_method(other->path, r->method))
 		return route_withholds_method(r, other);
 	/* A route that sends this method elsewhere lacks it, as far as our backend is concerned. */
-	if (other->path->is_route && theirs.operation &&
+	if (may_withhold && theirs.operation &&
 		(theirs.operation->backend_path ||
 			theirs.operation->endpoint != ours.operation->endpoint) &&
 		route_withholds_method(r, other))

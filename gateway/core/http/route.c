@@ -27,21 +27,7 @@ bool route_template_precedes(const char *x, const char *y)
 	return segments_precede(span_of(x), span_of(y), 0, 0);
 }
 
-/* Of several, the one with the most segments. */
-static const struct contract_path *tails_match(const struct node *node, struct span left)
-{
-	const struct tail *best = NULL;
-
-	vec_foreach (const struct tail *, t, &node->tails)
-		if (t->segment == t->path->spanning && segments_match_spanning(t->text, left) &&
-			(!best || segments_count(t->text) > segments_count(best->text) ||
-				(segments_count(t->text) == segments_count(best->text) &&
-					segments_precede(t->text, best->text, 0, 0))))
-			best = t;
-	return best ? best->path : NULL;
-}
-
-/* A search that skips the routes without a method. */
+/* A search that skips the paths without a method. */
 struct fall {
 	enum method method;
 	bool has_last_slash;
@@ -62,7 +48,7 @@ bool path_has_method(const struct contract_path *p, enum method method)
 /* Returns the path, or NULL if the search skips it. */
 static const struct contract_path *candidate(const struct contract_path *p, struct fall *fall)
 {
-	if (!fall || !p || !p->is_route)
+	if (!fall || !p || !path_may_be_skipped(p))
 		return p;
 	if (fall->has_last_slash && p->bare_methods & fall->method)
 		return NULL;
@@ -70,6 +56,22 @@ static const struct contract_path *candidate(const struct contract_path *p, stru
 		return p;
 	fall->skipped[fall->n_skipped++] = p;
 	return NULL;
+}
+
+/* Of several, the one with the most segments. */
+static const struct contract_path *tails_match(
+	const struct node *node, struct span left, struct fall *fall)
+{
+	const struct tail *best = NULL;
+
+	vec_foreach (const struct tail *, t, &node->tails)
+		if (t->segment == t->path->spanning && segments_match_spanning(t->text, left) &&
+			candidate(t->path, fall) &&
+			(!best || segments_count(t->text) > segments_count(best->text) ||
+				(segments_count(t->text) == segments_count(best->text) &&
+					segments_precede(t->text, best->text, 0, 0))))
+			best = t;
+	return best ? best->path : NULL;
 }
 
 /* Each node of the trie is visited at most once, since only one path leads to it. `fall` may be
@@ -103,7 +105,7 @@ static const struct contract_path *match(
 		if (!found && node->any && !hides)
 			found = match(node->any, below, fall);
 		if (!found && !hides)
-			found = tails_match(node, left);
+			found = tails_match(node, left, fall);
 	}
 	return found ? found : candidate(node->rest, fall);
 }

@@ -17,7 +17,7 @@
  * "{x}", that before a parameter that takes several segments, that before "*". "*" matches any
  * rest, also none.
  *
- * A path of spec.routes that lacks a call's method may leave the call to a wider one: see
+ * A path that lacks a call's method may leave the call to a wider route: see
  * route_fall_through.
  */
 #ifndef GATEWAY_CORE_HTTP_ROUTE_H
@@ -63,12 +63,18 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 /* Returns whether the path has an operation for the method, which may be hidden. */
 bool path_has_method(const struct contract_path *p, enum method method);
 
-/* Returns whether the narrower path of a route lets the path of `wider` take calls with this
+/* Returns whether a narrower path lets the path of `wider` take calls with this
  * method. */
 bool path_falls_to(const struct contract_path *p, const struct route *wider, enum method method);
 
-/* Changes a result of route_find that is a route without this method to the next wider route that
- * has it. Changes nothing unless all routes in between allow that. A path with a last slash also
+/* Returns false for a path that keeps all of its calls, as most documented ones do. */
+static inline bool path_may_be_skipped(const struct contract_path *p)
+{
+	return p->is_route || p->n_fallbacks > 0;
+}
+
+/* Changes a result of route_find that is a path without this method to the next wider route that
+ * has it. Changes nothing unless all paths in between allow that. A path with a last slash also
  * passes by the routes that redirect to it, after which route->path may be NULL. */
 void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
 	struct route *route);

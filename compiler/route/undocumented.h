@@ -1,0 +1,17 @@
+/* A route with `undocumented: true` may cover documented paths of its own backend. It takes the
+ * calls that the document omits, so whatever drops out of the document goes to that route. */
+#ifndef COMPILER_ROUTE_UNDOCUMENTED_H
+#define COMPILER_ROUTE_UNDOCUMENTED_H
+
+#include "compiler/openapi/model.h"
+
+/* Returns the operation of such a route that forwards calls of the template with this method, or
+ * NULL. */
+const struct model_operation *undocumented_find_taker(
+	struct model *m, enum method method, const char *template);
+
+/* Warns of each optional rule with a guard that matches nothing, although such a route may forward
+ * the calls that it is meant for. */
+void undocumented_check_rules(struct model *m);
+
+#endif
