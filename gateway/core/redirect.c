@@ -215,9 +215,10 @@ static const char *caller_path_find(const struct core *core, struct arena *a,
 static struct path_prefixes call_prefixes(
 	struct arena *a, const struct verdict *v, const struct contract_target *t)
 {
-	struct path_prefixes own = { "", "" };
+	struct path_prefixes own;
 
-	(void)backend_path_prefixes(a, v->operation->backend_path, v->forward, &own);
+	if (!backend_path_prefixes(a, v->operation->backend_path, v->forward, &own))
+		return (struct path_prefixes){ v->api->base_path, t->path };
 	return (struct path_prefixes){ arena_printf(a, "%s%s", v->api->base_path, own.caller),
 		arena_printf(a, "%s%s", t->path, own.backend) };
 }
