@@ -86,7 +86,8 @@ def rewrite_redirects_maps_all_urls_or_none(world, _, is_member):
                         stripping("/rule"), operations=[{"match": "GET /rule/*", "rewriteRedirects": not value}],
                         is_member=is_member, preserveHost=True, rewriteRedirects=value)
         for prefix, is_on in ("/api", value), ("/route", not value), ("/rule", not value):
-            rows = {"/start": "/start", "/": "/", f"{backend}/a?b": "/a?b", f"http://{HOST}/a": "/a", f"{SAY}/": f"{SAY}/"}
+            rows = {"/start": "/start", "/": "/", f"{backend}/a?b": "/a?b", f"http://{HOST}/a": "/a",
+                    f"{SAY}/": f"{SAY}/"}
             expect(gateway, prefix + SAY, {sent: is_on and prefix + path for sent, path in rows.items()})
             expect(gateway, prefix + SAY, dict.fromkeys(("https://other.test/a", "//other.test/a", "a/b", "?a")))
         gateway.stop()
@@ -110,7 +111,7 @@ def documented_operations_map_urls_as_before_unless_they_set_rewrite_redirects(w
 
 
 @pytest.mark.story
-def no_url_gets_its_prefix_twice(world, _):
+def no_url_gets_its_prefix_twice(world, _):  # full (wide): it edits the API 32 times
     backend = url(world.backend.port)
     pod = Pod(world, STUB, stage(world, stripping()), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
@@ -121,8 +122,9 @@ def no_url_gets_its_prefix_twice(world, _):
         public = f"{base}/notes/drafts/7", f"{base}/notes", f"http://{HOST}{base}/notes/", f"{base}/notes/files/7"
         expect(gateway, f"{base}/notes{SAY}", dict.fromkeys(public), status=201)
 
-        for prefix in f"{base}/notes", "/outer/":  # the second belongs to a proxy in front
-            told = {"request": {"set": {"X-Forwarded-Prefix": prefix}}}
+        # /outer/ is the prefix at a proxy in front of the gateway.
+        for prefix, source in (f"{base}/notes", "set"), ("/outer/", "set"), (f"{base}/notes", "fromRequest"):
+            told = {"request": {source: {"X-Forwarded-Prefix": prefix if source == "set" else "prefix"}}}
             pod.edit(**stage(world, *site, stripping(headers=told), **fields))
             path = prefix.rstrip("/") + "/drafts/?a"
             expect(gateway, f"{base}/notes{SAY}", {
