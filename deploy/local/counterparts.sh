@@ -25,6 +25,7 @@
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
 #   llm       llama.cpp, a small model, and the SDKs of OpenAI and Anthropic: from conda-forge, Hugging Face and PyPI
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
+#   web-applications  Django, gunicorn, FastAPI, Jupyter and Spring Boot: from PyPI and Maven
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
 #   argocd    Argo CD with kustomize and Redis, from conda-forge, and its CRDs, from its Go module
 #   keda      KEDA's three programs, and their manifests: from its Go module
@@ -94,6 +95,8 @@ ACTIONLINT_SHA256=1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f507212
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
 FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
 MUX=$REPO/tests/conformance/frameworks/mux.go
+WEB_APPLICATIONS=("$REPO"/tests/conformance/frameworks/web/{requirements.txt,pom.xml,SpringWiki.java})
+MAVEN_COPY_ALL=${MAVEN_COPY%:*}:copy-dependencies
 FLUX_SOURCE=github.com/fluxcd/source-controller@v1.9.5
 FLUX_SOURCE_SUM=h1:MFPyCodUi9hZIMaKDsC/rYbNoyzpvrAdrPVixj7W9F0=
 FLUX_KUSTOMIZE=github.com/fluxcd/kustomize-controller@v1.9.5
@@ -256,6 +259,14 @@ install_socket-io() { # FOLDER
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"
 }
 install_web-app() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${WEB_APP[@]}"; }
+install_web-applications() { # FOLDER
+	program mvn maven
+	program javac default-jdk-headless
+	install_from_pypi "$1" --no-compile -r "${WEB_APPLICATIONS[0]}"
+	echo "counterparts: fetching Spring Boot from Maven"
+	mvn -B -q -Dstyle.color=never -f "${WEB_APPLICATIONS[1]}" "$MAVEN_COPY_ALL" -DoutputDirectory="$1/spring/lib"
+	javac -parameters -cp "$1/spring/lib/*" -d "$1/spring/classes" "${WEB_APPLICATIONS[2]}"
+}
 install_applications() { # FOLDER
 	install_from_pypi "$1" --no-compile "$PREFECT"
 	install_from_conda "$1" "$GITEA" "$GITEA_SHA256"
@@ -376,6 +387,10 @@ for name in "${names[@]}"; do
 	llm) key=$(key_of "$LLAMA_CPP" "$LLM_MODEL" "${LLM_PYTHON[@]}" "$(cat "$LLM_CONVERTER")" "$(python3 -V)") ;;
 	mux) key=$(key_of "$(cat "$MUX")") ;;
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
+	web-applications)
+		program java default-jre-headless
+		key=$(key_of "$(cat "${WEB_APPLICATIONS[@]}")" "$(python3 -V)")
+		;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	argocd) key=$(key_of "$ARGOCD_SHA256" "$ARGOCD_MODULE_SUM" "$KUSTOMIZE_SHA256" "$REDIS") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;

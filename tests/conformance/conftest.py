@@ -24,7 +24,7 @@ from support.world import PATIENCE, Tokens, make_certificates, name_matches, wai
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
               "frameworks": "frameworks", "whole_table": "whole table", "all_permissions": "all permissions", "many_routes": "many_routes",
-              "oauth2_proxy": "oauth2_proxy",
+              "oauth2_proxy": "oauth2_proxy", "web_applications": "web_applications",
               "llama_cpp": "llama_cpp", "openai_errors": "openai_errors", "many_outages": "many_outages", "cross_site": "cross_site"}
 # These start first.
 LONG_FILES = {"calls", "hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory",
