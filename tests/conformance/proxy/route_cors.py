@@ -9,6 +9,7 @@ from support.pod import Pod
 from support.route_lists import STUB, jwt_securities
 from support.shared import DEDICATED_AND_MEMBER, SharedPod
 from support.traffic import say, url
+from support.world import free_port
 
 SHOP, WIDGET, COMPANY, OTHER = ORIGINS = [f"https://{name}.test" for name in ("shop", "widget", "company", "other")]
 BACKENDS_OWN = "https://backend.test"
@@ -152,6 +153,16 @@ def a_preflight_treats_a_hidden_operation_like_a_missing_one(world, _):
 
 
 @pytest.mark.story
+def a_preflight_follows_a_get_that_falls_to_the_route_of_another_backend(world, _):
+    gateway, edit = serve(world, False)
+    accounts = [{"url": url(free_port())}]  # gets no call, because none has credentials
+    edit(routes=[route("/*", cors=cors(SHOP)),
+                 route("/login", "POST", open=False, backends=accounts, cors=cors(WIDGET))])
+    assert_origins(gateway, {"GET /login": [SHOP], "POST /login": [WIDGET], "DELETE /login": []})
+    return gateway
+
+
+@pytest.mark.story
 def a_tool_call_keeps_the_cors_of_the_mcp_endpoint(world, _):
     paths = {"/a": {"get": {"operationId": "a", "summary": "Reads a."}}}
     gateway, edit = serve(world, False, {"openapi": "3.0.3", "info": {"title": "A", "version": "1"}, "paths": paths})
@@ -190,6 +201,7 @@ def an_origin_may_have_any_port(world, _):
 def generated_routes_judge_a_preflight_like_its_call(world, _):
     gateway, edit = serve(world, False)
     methods, served = ("GET", "POST", "DELETE"), 0
+    paths = "/x", "/a/x", "/a/b/x", "/c/7", "/a/x%2Fy", "/a/b.js", "/a/x;y", "/a//b", "/c/7/x//y"
     for seed in range(12):
         choose = random.Random(seed)
         routes = [route(path, *choose.choice([(), ("GET",), ("POST",), ("GET", "DELETE")]))
@@ -198,7 +210,7 @@ def generated_routes_judge_a_preflight_like_its_call(world, _):
                   | ({"open": False} if path == "/a/b/*" and seed % 2 else {})
                   for path in ("/*", "/a/*", "/a/b/*", "/c/{id}/*")]
         edit(routes=routes, **choose.choice([{}, {"cors": cors(SHOP)}]))
-        for method, path in itertools.product(methods, ("/x", "/a/x", "/a/b/x", "/c/7", "/a/x%2Fy", "/a/b.js")):
+        for method, path in itertools.product(methods, paths):
             request = f"{method} {path}"
             is_routed = call(gateway, path, method=method).status in (200, 401)
             expected = served_origins(gateway, request) if is_routed else []
