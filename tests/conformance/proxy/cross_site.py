@@ -54,7 +54,7 @@ def a_cross_site_page_stays_on_its_backend(world, _, cookie_controls_mode):
 
 
 @pytest.mark.story
-def a_page_can_send_only_the_calls_whose_own_cors_allows_it(world, _):
+def a_cross_site_page_sends_only_the_calls_whose_own_cors_allows_it(world, _):
     origin = f"http://localhost:{world.backend.port}"
     local = {"allowOrigins": ["http://localhost:*"], "maxAgeSeconds": 600}
     rules = [{"match": match, "cors": local} for match in ("GET /products", "DELETE /embed")]

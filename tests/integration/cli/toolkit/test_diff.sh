@@ -178,7 +178,7 @@ END
 		toolkit check edited.yaml --strict >checked.txt 2>&1
 		fails_with 1 '' grep 'routes name' checked.txt
 	done
-	toolkit explain edited.yaml POST /reset/x | grep 'sign-ins, 5 a minute, counted together'
+	apictl explain -f edited.yaml POST /reset/x | grep 'sign-ins, 5 a minute, counted together'
 	fails_with 1 'spec.countTogether: is no longer true' toolkit diff edited.yaml old.yaml --strict
 	edits_have_codes <<'END'
 s/min}/min, countTogether: true}/|LimitLowered
