@@ -88,5 +88,5 @@ void value_check_variables(struct reader *r, struct place p)
 	for (const char *c = json_str(p.at); c && (c = strchr(c, '$')); c++)
 		if (text_names_variable(c + 1))
 			reader_warn(r, "NotSupported", p,
-				"has a variable of nginx, which is sent as text; write a fixed value, or remove the header if the gateway's X-Forwarded-* headers have what you need");
+				"has a variable of nginx, which is sent as text; write a fixed value, or use headers.request.fromRequest for a request's address or URL");
 }
