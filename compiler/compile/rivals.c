@@ -218,6 +218,9 @@ static void closed_routes_add(struct search *s, struct model *m)
 		if (!operation_is_closed(closed) || operation_is_closed(wide) || is_there ||
 			operation_adds_slash(m, closed))
 			continue;
+		/* Thousands of documented paths may each share a few calls with a route. */
+		if (!wide->route && !template_covers(wide->template, closed->template))
+			continue;
 		struct model_operation *op = arena_alloc(s->a, sizeof(*op));
 		struct backend_path *path = arena_alloc(s->a, sizeof(*path));
 

@@ -13,6 +13,8 @@
 struct search {
 	const struct model *m;
 	const char **templates; /* the result of template_comparable for each path */
+	size_t *thirds; /* the paths that may get calls of the current route before a wider one */
+	size_t n_thirds;
 	struct vec pairs;
 };
 
@@ -41,14 +43,27 @@ static const struct model_operation *general_find(
 	return NULL;
 }
 
-/* Returns whether a third path would get all calls of the pair before path `wide`. */
-static bool pair_is_intercepted(
-	const struct search *s, size_t narrow, size_t wide, const struct wider_pair *pair)
+/* Fills s->thirds for path `own`. A document may have thousands of paths that overlap a route, and
+ * comparing each with each would take minutes, so only those count that cover or precede it. */
+static void thirds_find(struct search *s, size_t own)
 {
+	const char *template = s->templates[own];
+
+	s->n_thirds = 0;
 	vec_foreach (const struct model_path *, p, &s->m->paths)
-		if (p_i != narrow && template_covers(s->templates[p_i], pair->common) &&
-			route_template_precedes(s->templates[p_i], s->templates[wide]) &&
-			path_operation(s->m, p, pair->narrow->method))
+		if (p_i != own && templates_overlap(template, s->templates[p_i]) &&
+			(p->is_route || template_covers(s->templates[p_i], template) ||
+				route_template_precedes(s->templates[p_i], template)))
+			s->thirds[s->n_thirds++] = p_i;
+}
+
+/* Returns whether a third path would get all calls of the pair before path `wide`. */
+static bool pair_is_intercepted(const struct search *s, size_t wide, const struct wider_pair *pair)
+{
+	for (const size_t *i = s->thirds; i < s->thirds + s->n_thirds; i++)
+		if (template_covers(s->templates[*i], pair->common) &&
+			route_template_precedes(s->templates[*i], s->templates[wide]) &&
+			path_operation(s->m, s->m->paths.at[*i], pair->narrow->method))
 			return true;
 	return false;
 }
@@ -67,11 +82,12 @@ static void operation_add(struct search *s, size_t own, const struct model_opera
 		if (!templates_overlap(template, s->templates[p_i]) ||
 			!route_template_precedes(template, s->templates[p_i]))
 			continue;
-		const struct wider_pair pair = { op, path_operation(s->m, p, op->method),
-			templates_intersect(s->m->reader.a, s->templates[p_i], template) };
+		struct wider_pair pair = { op, .wide = path_operation(s->m, p, op->method) };
 
-		if (pair.wide && (op->route || operation_takes_undocumented(pair.wide)) &&
-			!pair_is_intercepted(s, own, p_i, &pair))
+		if (!pair.wide || (!op->route && !operation_takes_undocumented(pair.wide)))
+			continue;
+		pair.common = templates_intersect(s->m->reader.a, s->templates[p_i], template);
+		if (!pair_is_intercepted(s, p_i, &pair))
 			pair_add(s, pair);
 	}
 }
@@ -93,13 +109,17 @@ struct vec wider_pairs(const struct model *m)
 {
 	if (m->routes.n == 0)
 		return (struct vec){ 0 };
-	struct search s = { m, .templates = templates_comparable(m) };
+	struct search s = { m, .templates = templates_comparable(m),
+		.thirds = arena_alloc(m->reader.a, m->paths.n * sizeof(size_t)) };
 
 	vec_foreach (const struct model_path *, p, &m->paths) {
-		if (!p->is_route && m->contract.has_partial_document)
-			documented_add(&s, p_i);
-		if (!p->is_route)
+		if (!p->is_route && !m->contract.has_partial_document)
 			continue;
+		thirds_find(&s, p_i);
+		if (!p->is_route) {
+			documented_add(&s, p_i);
+			continue;
+		}
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			operation_add(&s, p_i, op);
 		vec_foreach (const struct model_operation *, op, &p->hidden_operations)

@@ -165,6 +165,8 @@ class Model:
 
     def closes(self, closed, wide, method, target):
         """Returns whether `closed` keeps the next wider route from sending a call to a path at its backend."""
+        if wide.is_documented and not extent(closed.path) <= extent(wide.path):
+            return False  # The manual promises this only for a wider route.
         return any(self.takers(method, path)[:2] == [closed, wide] for path in wide.sources(target))
 
     def closed_pairs(self, port, method):
