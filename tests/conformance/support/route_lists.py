@@ -1,4 +1,5 @@
-"""Generates documents, overlays, lists of routes, rules and calls from a seed, and compares a real gateway with route_model.py.
+"""Generates documents, overlays, lists of routes, rules and calls from a seed.
+It compares a real gateway with route_model.py.
 
 The property: no spelling, method or rewritten prefix reaches a backend's path with weaker guards than the route that names it.
 Where the author's intention is unclear, the compiler warns instead.
@@ -90,7 +91,7 @@ def document_make(seed):
     group = seed // LISTS_PER_DOCUMENT
     chance = random.Random(group)
     paths = chance.sample(["/a", "/b", "/a/b", "/b/a", "/b/{p}", "/a/a/{p}"], 3 * (group % 2))
-    return [{"path": path, "methods": chance.sample(METHODS, chance.randint(1, 2))} | ({"hidden": True} if i == 0 else {})
+    return [{"path": path, "methods": chance.sample(METHODS, chance.randint(1, 2))} | ({} if i else {"hidden": True})
             for i, path in enumerate(paths)]
 
 
@@ -104,8 +105,10 @@ def spec_make(chance, ports, document=()):
             candidates += narrower_make(chance, route)
     has_chain = chance.random() < 0.1  # of routes that the rule for "/z/*" below selects
     if has_chain:
-        candidates += [{"path": "/z/*"} | EXCEPTIONS | GUARDS[0] | GUARDS[1], {"path": "/z/a/*"} | chance.choice([{}, EXCEPTIONS])]
-    candidates = [route for route in candidates if route["path"] not in [own["path"] for own in document]] or [{"path": "/z/*"}]
+        candidates += [{"path": "/z/*"} | EXCEPTIONS | GUARDS[0] | GUARDS[1],
+                       {"path": "/z/a/*"} | chance.choice([{}, EXCEPTIONS])]
+    documented_paths = [own["path"] for own in document]
+    candidates = [route for route in candidates if route["path"] not in documented_paths] or [{"path": "/z/*"}]
     for route, documented in itertools.product(candidates, document):
         if extent(split(documented["path"])) <= extent(split(route["path"])) and chance.random() < 0.95:
             route["backends"] = [second]
@@ -158,7 +161,8 @@ def callers_make(world):
     for security, n in itertools.product(("staff", "admins"), range(len(VALUES) + 1)):
         for values in itertools.combinations(VALUES, n):
             claims = {"scope": " ".join(("read", *values)), "role": ["clerk", *values]}
-            callers[frozenset((security, *map(VALUES.get, values)))] = bearer(world, "login", aud=security, sub="ann", **claims)
+            guards = frozenset((security, *map(VALUES.get, values)))
+            callers[guards] = bearer(world, "login", aud=security, sub="ann", **claims)
     return callers
 
 
@@ -183,9 +187,11 @@ class Run:
         self.world, self.ports, self.document = world, ports, document
         self.callers, self.seen = callers or callers_make(world), collections.Counter()
         conf = {"version": 9, "securities": jwt_securities(world, "staff", "admins"),
-                "api": {"security": ["staff"], "backends": [{"url": url(ports[0])}], "routes": [{"path": "/z/*", "open": True}]}}
+                "api": {"security": ["staff"], "backends": [{"url": url(ports[0])}],
+                        "routes": [{"path": "/z/*", "open": True}]}}
         with tempfile.TemporaryDirectory() as folder:
-            self.pod = Pod(world, openapi_make(world, document, Path(folder)) if document else STUB, conf, GATEWAY_WORKERS="1")
+            openapi = openapi_make(world, document, Path(folder)) if document else STUB
+        self.pod = Pod(world, openapi, conf, GATEWAY_WORKERS="1")
         self.connections = {}
 
     def call(self, method, target, caller):
@@ -198,7 +204,8 @@ class Run:
 
     def call_check(self, chance, model):
         method, path = chance.choice(METHODS), tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
-        caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 4, *self.callers]) | chance.choice([set(), {"office"}])
+        caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 4, *self.callers])
+        caller |= chance.choice([set(), {"office"}])
         is_plain = chance.random() < 0.5
         target = "/" + "/".join(path) if is_plain else spelling_make(chance, path)
         status, body = self.call(method, target, caller)
@@ -214,11 +221,12 @@ class Run:
     def warnings_check(self, model):
         """Compiles the stage that the gateway has accepted, and looks for each warning that the model expects."""
         folder = self.pod.gateway.folder
-        lines = toolkit_run(self.world, "compile", "--swagger", folder / "swagger", "--conf", self.pod.stage / "candidate",
-                            "--out", folder / "compiled").stderr.splitlines()
+        lines = toolkit_run(self.world, "compile", "--swagger", folder / "swagger", "--out", folder / "compiled",
+                            "--conf", self.pod.stage / "candidate").stderr.splitlines()
         for index, kind in set(model.warnings()):
             entries, text = WARNINGS[kind]
-            assert any(f"warning: spec.{entries}[{index}]" in line and text in line for line in lines), (index, kind, lines)
+            place = f"warning: spec.{entries}[{index}]"
+            assert any(place in line and text in line for line in lines), (index, kind, lines)
             self.seen["warnings"] += 1
             self.seen[kind] += 1
 

@@ -122,7 +122,8 @@ class Route:
             return []
         value = dict(zip(self.backend_path, target, strict=False)).get("{p}")
         parts = {"{p}": [(value,)] if value else [("a",), ("b",), ("z",)], "*": [target[len(self.backend_path) - 1:]]}
-        return [sum(path, ()) for path in itertools.product(*(parts.get(segment, [(segment,)]) for segment in self.path))]
+        choices = [parts.get(segment, [(segment,)]) for segment in self.path]
+        return [sum(path, ()) for path in itertools.product(*choices)]
 
     def explains(self, method, path, port, target, caller):
         """Returns whether this route may send the caller's request to that target."""
@@ -147,8 +148,10 @@ class Model:
         for own, other in itertools.permutations(self.routes, 2):
             for method in own.methods:
                 has_method = method in other.fields.get("methods", ALL_METHODS)
-                if not own.is_documented and (own.port == other.port) == shares_backend and own.forwards(method) and has_method:
-                    yield own, other, method, other.guards_below(method if method in other.methods else other.methods[0])
+                is_wanted = not own.is_documented and (own.port == other.port) == shares_backend
+                if is_wanted and own.forwards(method) and has_method:
+                    guards = other.guards_below(method if method in other.methods else other.methods[0])
+                    yield own, other, method, guards
 
     def takers(self, method, path):
         """Returns the routes that would get a call in turn, if each one before them were removed."""
@@ -159,7 +162,8 @@ class Model:
         def paths(route):
             return extent(route.backend_path if at_backend else route.path)
         return [own for own, other in itertools.permutations(self.routes, 2)
-                if other.is_documented and not own.is_documented and own.port == other.port and paths(other) < paths(own)]
+                if other.is_documented and not own.is_documented and own.port == other.port
+                and paths(other) < paths(own)]
 
     # ---- routes that call no backend ----
 
@@ -172,15 +176,16 @@ class Model:
     def closed_pairs(self, port, method):
         """Yields each route that is hidden or responds, with each wider route that forwards to the backend."""
         for closed, wide in itertools.combinations(self.routes, 2):
-            if (not closed.is_documented and method in closed.methods and not closed.forwards(method) and wide.port == port
-                    and method in wide.fields.get("methods", ALL_METHODS)
+            if (not closed.is_documented and method in closed.methods and not closed.forwards(method)
+                    and wide.port == port and method in wide.fields.get("methods", ALL_METHODS)
                     and wide.forwards(method if method in wide.methods else wide.methods[0])):
                 yield closed, wide
 
     @staticmethod
     def is_inside(own, closed, wide):
         """Returns whether all calls of `own` go where `wide` would send those of `closed`."""
-        return all(any(matches(closed.path, source) for source in wide.sources(own.target(path))) for path in extent(own.path))
+        return all(any(matches(closed.path, source) for source in wide.sources(own.target(path)))
+                   for path in extent(own.path))
 
     # ---- warnings ----
 
@@ -206,11 +211,14 @@ class Model:
                     is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
                     # Only the next wider route at the backend counts, as in is_next_wider_at_backend.
                     is_next = not any(route.port == own.port and extent(own.backend_path) < extent(route.backend_path)
-                                      and self.is_inside(route, closed, wide) for route in self.routes if method in route.methods)
-                    if is_reached and is_next and self.is_inside(own, closed, wide) and own.loses(method, closed.guards(method) & CLOSING):
+                                      and self.is_inside(route, closed, wide)
+                                      for route in self.routes if method in route.methods)
+                    is_lost = own.loses(method, closed.guards(method) & CLOSING)
+                    if is_reached and is_next and is_lost and self.is_inside(own, closed, wide):
                         yield own.index, "closed path"
         for index, rule in enumerate(self.rules):
-            for path, method in itertools.product(extent(split(rule["match"])) if rule["match"][0] == "/" else (), ALL_METHODS):
+            below = extent(split(rule["match"])) if rule["match"][0] == "/" else ()
+            for path, method in itertools.product(below, ALL_METHODS):
                 own = self.route_find(method, path)
                 if (not isinstance(own, int) and not own.is_documented and "{p}" in own.path and own.forwards(method)
                         and not is_below(own.path, rule["match"]) and own.path[-1] != "*"):
@@ -243,10 +251,12 @@ class Model:
             return is_narrower or is_sibling or extent(own.backend_path) <= extent(other.backend_path)
         def is_refused_by_prefix(route, match):
             if is_below(route.path, match):  # An open route has no claims to check.
-                return route.prefixed.get("claims") and any(not route.guards(method) & {"staff", "admins"} for method in route.methods)
+                return route.prefixed.get("claims") and any(not route.guards(method) & {"staff", "admins"}
+                                                           for method in route.methods)
             return match.startswith("/") and route.path[-1:] == ("*",) and extent(route.path) & extent(split(match))
         return (self.covers_document(at_backend=False)
-                or any(own.loses(method, guards - (other.joined() - permissions(other.prefixed))) and is_related(own, other)
+                or any(own.loses(method, guards - (other.joined() - permissions(other.prefixed)))
+                       and is_related(own, other)
                        for own, other, method, guards in self.pairs())
                 or any(is_refused_by_prefix(route, rule["match"]) for route in self.routes for rule in route.rules))
 
@@ -284,14 +294,15 @@ class Model:
         if isinstance(own, int):
             return {own}
         lacking = own.guards(method) - caller
-        steps = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), *((guard, 403) for guard in VALUES.values()),
-                 ("respond", GONE))
+        steps = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401),
+                 *((guard, 403) for guard in VALUES.values()), ("respond", GONE))
         status = next((status for guard, status in steps if guard in lacking), 200)
         rivals = [route for route in self.routes if route is not own and route.port == own.port and (own.is_moved or route.is_moved)
                   and matches(route.backend_path, own.target(path)) and not extent(own.backend_path) <= extent(route.backend_path)]
-        is_stricter = any(not route.guards_below(other) <= own.guards(method) for route in rivals for other in route.methods)
-        is_stricter |= any(matches(closed.path, source)
-                           for closed, wide in self.closed_pairs(own.port, method) for source in wide.sources(own.target(path)))
+        is_stricter = any(not route.guards_below(other) <= own.guards(method)
+                          for route in rivals for other in route.methods)
+        is_stricter |= any(matches(closed.path, source) for closed, wide in self.closed_pairs(own.port, method)
+                           for source in wide.sources(own.target(path)))
         return {status, 400} if is_stricter and own.forwards(method) else {status}
 
     def guards_at_backend(self, own, method, path):
