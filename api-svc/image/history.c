@@ -4,7 +4,7 @@
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/portal/scopes.h"
+#include "api-svc/inputs/scope_names.h"
 #include "compiler/diff/restored.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"

@@ -6,6 +6,7 @@
 #include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/scope_names.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/portal/operations.h"
 #include "api-svc/portal/scopes.h"

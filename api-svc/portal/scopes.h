@@ -18,12 +18,6 @@ struct json;
  * sets in->freed_scopes. */
 void scopes_read(struct inputs *in);
 
-/* Returns {"<scope>": "<description>"} for the scopes that a document's schemes declare. */
-struct json *scopes_declared(struct arena *a, const struct json *document);
-
-/* Returns whether the API's operations, its documents or one of the rules have the scope. */
-bool scope_is_named(const struct inputs *in, const struct json *rules, const char *scope);
-
 /* Applies spec.portal.scopeGroups to the spec of a PortalAPI, even while the API is invalid. */
 void scopes_restrict(const struct inputs *in, struct json *spec);
 
