@@ -45,15 +45,18 @@ class Image:
     def remember(self, scope_groups):
         """The history never forgets a restriction, because a release may remove it before it removes the scope."""
         scopes = {d.scope for d in self.manifest.documents}
-        self.scope_groups = {scope: group for scope, group in (self.scope_groups | scope_groups).items() if scope in scopes}
+        known = self.scope_groups | scope_groups
+        self.scope_groups = {scope: group for scope, group in known.items() if scope in scopes}
 
     def roll_back(self, newest):
         """Returns what is served after a rollback to this image. Its own groups apply to the scopes that the newest image lacks."""
         scopes = {d.scope for d in newest.documents}
-        groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes} | newest.scope_groups
+        groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes}
+        groups |= newest.scope_groups
         self.remember(groups)
         unrestricted = [replace(d, admins="all") if self.manifest.scope_group else d for d in self.manifest.documents]
-        return replace(newest, scope_group=None, documents=tuple(replace(d, admins=groups.get(d.scope, d.admins)) for d in unrestricted))
+        documents = tuple(replace(d, admins=groups.get(d.scope, d.admins)) for d in unrestricted)
+        return replace(newest, scope_group=None, documents=documents)
 
 
 def stricter(one, other):

@@ -36,8 +36,8 @@ ACTIONS = {  # the states in which each is allowed, and its result
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
-EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo", "reuse-name",
-         "reuse-title"}
+EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare",
+         "declare-state", "declare-and-undo", "reuse-name", "reuse-title"}
 TEAM = "team "  # before one of the DECISIONS: the publisher of one namespace takes the step
 DECISIONS = {"override", "change-state", "approve", "block", "change-plan"}
 
