@@ -14,9 +14,9 @@ import yaml
 
 from support.partial_model import Model
 from support.pod import Pod
-from support.route_lists import (EXCEPTIONS, GUARDS, METHODS, SEED, STUB, callers_make, decoded, jwt_securities,
-                                 readings, spelling_make)
+from support.route_lists import EXCEPTIONS, GUARDS, METHODS, SEED, STUB, callers_make, jwt_securities
 from support.route_model import split
+from support.route_spellings import decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE
 
@@ -91,7 +91,7 @@ class Run:
     def arrival_check(self, model, method, target, caller, is_valid, echo):
         """Checks a call that has reached the backend. The response to HEAD has no echo."""
         own = model.find(method, decoded(target))
-        is_routed = isinstance(own, int) or not own.is_documented
+        is_routed = isinstance(own, int) or not own.is_documented or needs_wildcard(target)
         overrides = [value for name, value in echo.get("headers", ()) if name.lower() == OVERRIDE.lower()]
         for path in readings(echo.get("target", target).partition("?")[0]):
             guards, is_documented = model.at_backend((overrides or [method])[0], path)

@@ -13,7 +13,6 @@ import os
 import random
 import subprocess
 import tempfile
-import urllib.parse
 from pathlib import Path
 
 import yaml
@@ -21,7 +20,8 @@ import yaml
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import GONE, OFFICE, VALUES, Model, extent, is_below, readings, split
+from support.route_model import GONE, OFFICE, VALUES, Model, extent, is_below, split
+from support.route_spellings import RESTS, decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE, running
 
@@ -148,13 +148,6 @@ def openapi_make(world, document, folder):
 
 # ---- calls ----
 
-def spelling_make(chance, path):
-    """Returns a target that some backend might read as the path."""
-    segments = [chance.choices([s, s.upper(), f"%{ord(s):x}", s + "%3Bv"], [6, 2, 1, 1])[0] for s in path]
-    target = "".join(chance.choices(["/", "%2F", "//"], [12, 3 * (i > 0), 1])[0] + s for i, s in enumerate(segments))
-    return target + chance.choice(["", "", "/", ".json"]) if path else "/"
-
-
 def callers_make(world):
     """Returns the headers of each caller, by the guards that they pass."""
     callers = {frozenset(): {}}
@@ -166,20 +159,19 @@ def callers_make(world):
     return callers
 
 
-def decoded(target):
-    return tuple(map(urllib.parse.unquote, split(target)))
-
-
 def echo_check(model, method, target, caller, echo):
     """Checks a call that has reached a backend."""
-    own = model.route_find(method, decoded(target))
-    if "%3B" in target:  # a parameter does not take "a;v" if a literal is "a", so a wider route may have the call
-        own = next(route for route in model.routes if route.explains(method, decoded(target), echo["port"], decoded(echo["target"]), caller))
-    assert not isinstance(own, int) and own.explains(method, decoded(target), echo["port"], decoded(echo["target"]), caller), echo["target"]
+    path = decoded(target)
+    own = model.route_find(method, path)
+    # A parameter takes no empty segment, and not "a;v" if a literal is "a". So a wider route may have the call.
+    if "%3B" in target or needs_wildcard(target):
+        own = next(route for route in model.routes if route.explains(method, path, echo["port"], decoded(echo["target"]), caller)
+                   and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[:len(route.path) - 1])))
+    assert not isinstance(own, int) and own.explains(method, path, echo["port"], decoded(echo["target"]), caller), echo["target"]
     if any("headers" in rule for rule in model.rules):
         assert "x-user" not in [name.lower() for name, _ in echo["headers"]], "the backend trusts the caller's X-User"
-    for path in readings(echo["target"]):
-        assert model.guards_at_backend(own, method, path) <= caller, f"{echo['target']} may be read as {path}"
+    for read, backend in readings(echo["target"]).items():
+        assert model.guards_at_backend(own, method, read) <= caller, f"{backend} may read {echo['target']} as {read}"
 
 
 class Run:
@@ -216,7 +208,21 @@ class Run:
         except (AssertionError, StopIteration) as e:
             raise AssertionError(f"{method} {target} as {sorted(caller)} got {status}: {e}") from e
         self.seen[status] += 1
+        self.seen["odd spellings"] += status == 200 and needs_wildcard(target)
+        if is_plain and status == 200:
+            self.rest_check(chance, model, method, path, caller)
         self.seen["fell through"] += is_plain and status == 200 and model.route_find(method, path).path != model.matching(path)[0].path
+
+    def rest_check(self, chance, model, method, path, caller):
+        """Checks that a call which has passed also does so with an odd rest, unless a stricter route is near."""
+        own, cut, rest = model.route_find(method, path), (*path, "z"), chance.choice(RESTS)
+        target = "".join(f"/{segment}" for segment in path) + rest
+        is_in_rest = own.path[-1:] == ("*",) and model.matching(decoded(target))[0] is own
+        if not is_in_rest or model.may_refuse_rest(own, method, cut):
+            return
+        status, body = self.call(method, target, caller)
+        assert status == 200 and json.loads(body)["target"].endswith(rest), f"{method} {target} got {status}: {body}"
+        self.seen["odd rests"] += 1
 
     def warnings_check(self, model):
         """Compiles the stage that the gateway has accepted, and looks for each warning that the model expects."""
@@ -260,5 +266,5 @@ def route_lists_run(world, n):
                     run.list_check(seed)
             seen += run.seen
     print(f"# {n} lists of routes: {dict(seen)}", flush=True)
-    expected = {"lists", "refused lists", "fell through", "warnings", 200, 400, 401, 403, 404, 405, GONE}
+    expected = {"lists", "refused lists", "fell through", "odd spellings", "odd rests", "warnings", 200, 400, 401, 403, 404, 405, GONE}
     assert set(seen) >= expected | (set(WARNINGS) if n >= 500 else set()), seen

@@ -6,7 +6,6 @@ A document is a list of routes without settings, each with one path. An overlay 
 """
 import functools
 import itertools
-import urllib.parse
 
 ALL_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS")
 PATHS = [path for n in range(5) for path in itertools.product("abz", repeat=n)]
@@ -42,16 +41,6 @@ def is_below(template, match):
 def rank(template):
     """Sorts the more specific of two matching templates first."""
     return [{"{p}": 1, "*": 2}.get(segment, 0) for segment in template]
-
-
-def readings(target):
-    """Returns the paths as which some backend might read a target."""
-    found = [[urllib.parse.unquote(segment) for segment in split(target)]]
-    found += [list(split("/".join(path))) for path in found]
-    found += [[segment.partition(";")[0] for segment in path] for path in found]
-    found += [[segment.lower() for segment in path] for path in found]
-    found += [[*path[:-1], path[-1].partition(".")[0]] for path in found if path]
-    return {tuple(path) for path in found}
 
 
 def permissions(fields):
@@ -304,6 +293,17 @@ class Model:
         is_stricter |= any(matches(closed.path, source) for closed, wide in self.closed_pairs(own.port, method)
                            for source in wide.sources(own.target(path)))
         return {status, 400} if is_stricter and own.forwards(method) else {status}
+
+    def may_refuse_rest(self, own, method, cut):
+        """Returns whether a stricter route may match the part of a path before its cut, or lie below it."""
+        def reaches(template, part):
+            return matches(template, part) or (len(template) > len(part) and matches(template[:len(part)], part))
+        stricter = [route for route in self.routes if route is not own
+                    and any(not route.guards(other) <= own.guards(method) for other in route.methods)]
+        # A route that is hidden or responds also has a path at the backends of wider routes.
+        return any(reaches(route.path, cut) and rank(route.path) <= rank(own.path)
+                   or route.port == own.port and (own.is_moved or route.is_moved) and reaches(route.backend_path, own.target(cut))
+                   for route in stricter) or any(self.closed_pairs(own.port, method))
 
     def guards_at_backend(self, own, method, path):
         """Returns the guards of the routes that name a path at the backend of `own`. A route that has all paths of `own` does not count,
