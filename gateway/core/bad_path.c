@@ -48,6 +48,8 @@ bool bad_path_refuse_malformed(struct decision *d, const char *reason)
 static const char *rule_describe(const struct decision *d, const struct path_refusal *refusal)
 {
 	const char *setting = wordings[refusal->ambiguity].setting;
+	const bool is_route =
+		d->route.path ? d->route.path->is_route : d->route.api->has_only_routes;
 
 	if (refusal->obstacle == PATH_HAS_RIVAL)
 		return setting ? AMBIGUOUS : "";
@@ -55,7 +57,8 @@ static const char *rule_describe(const struct decision *d, const struct path_ref
 		return arena_printf(d->a, ", which needs the API's setting %s", setting);
 	if (refusal->obstacle == PATH_IS_SHOWN)
 		return ", which an API with an authorization service or a request hook refuses";
-	if (refusal->ambiguity == AMBIGUITY_BACKSLASH)
+	if (refusal->ambiguity == AMBIGUITY_BACKSLASH ||
+		(refusal->ambiguity == AMBIGUITY_SEMICOLON && is_route))
 		return ", which is allowed only in the part that a route's * matches";
 	if (refusal->ambiguity != AMBIGUITY_SEMICOLON)
 		return ", and matches no path of the API";

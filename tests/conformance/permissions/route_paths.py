@@ -38,6 +38,7 @@ def the_rest_of_a_route_keeps_semicolons_and_slashes(world, _, is_member):
     assert target(gateway, "/a/plain/%61%5c[;%7e") == "/plain/a%5C%5B;~"
     refused = "/plain/a%5C..%5Cb /plain//../x /plain/..;/x /plain/a%2F.%5C /plain/a\\b /v/7;x/y /v/7%5C/y //x"
     expect(gateway, gets(400, refused, "/a"))
+    assert "only in the part that a route's * matches" in gateway.logged("/a/v/7;x/y")[0]["detail"]
     assert "mergeSlashes" in gateway.logged("/a//x")[0]["detail"]
     return gateway
 
