@@ -156,8 +156,8 @@ spec:
                       description: >-
                         A JSON template for the gateway's own errors, which takes precedence over the field errors. By default, there
                         is no template.
-                    encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false with a document, and to true without one."}
-                    encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false with a document, and to true without one."}
+                    encodedSlashes: {type: boolean, description: "Accept %2F in a parameter or below a *, and also // and %5C below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
+                    encodedSemicolons: {type: boolean, description: "Accept %3B in a parameter or below a *, and also a plain semicolon below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
                     mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                     timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                     retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}

@@ -300,8 +300,8 @@ spec:
                   description: >-
                     A JSON template for the gateway's own errors, which takes precedence over the field errors. By default, there
                     is no template.
-                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false with a document, and to true without one."}
-                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false with a document, and to true without one."}
+                encodedSlashes: {type: boolean, description: "Accept %2F in a parameter or below a *, and also // and %5C below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
+                encodedSemicolons: {type: boolean, description: "Accept %3B in a parameter or below a *, and also a plain semicolon below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
                 mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                 preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
                 rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
