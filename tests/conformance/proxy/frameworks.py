@@ -1,5 +1,6 @@
 """Random spellings of requests, before real backends. Needs deploy/local/counterparts.sh frameworks mux. SEED=n chooses other ones."""
 import http.client
+import itertools
 import json
 import os
 import random
@@ -10,6 +11,9 @@ import pytest
 
 from support.authorization import Service
 from support.calls import bearer
+from support.route_lists import STUB, jwt_securities
+from support.route_spellings import SEGMENTS, SEPARATORS, needs_wildcard, spelling_make
+from support.shared import serve_either
 from support.traffic import serve, url
 from support.world import HERE, PATIENCE, free_port, is_listening, running, wait
 
@@ -22,6 +26,11 @@ RULES = [{"x-wso2-disable-security": True}, {"security": [{"staff": []}]}, {"sec
 PATHS = {"/orders/export": 3, "/orders/auditLog": 2, "/orders/latest": 0, "/orders/all.csv": 1, "/orders/{id}/refunds": 2, "/orders/{id}": 0,
          "/users/me": 0, "/users/root": 2, "/users/{id}": 1, "/cars/fleet": 2, "/cars/{matrix}": 0, "/files/private/{id}": 1, "/files/*": 0,
          "/vault/about": 0, "/vault/*": 2}
+
+
+# The same for an API with routes. The guarded paths have single letters, which is what spelling_make varies.
+ROUTE_RULES = [{"open": True}, {}, {"scopes": ["admin"]}, {"hidden": True}]
+ROUTES = {"/a/b": 2, "/b/h": 3, "/b/{id}/s": 1, "/b/*": 0, "/c/p/*": 0, "/c/*": 1, "/*": 0}
 
 
 def document():
@@ -82,10 +91,41 @@ def spellings_try(world, gateway, service):
     assert reached == {(base, path) for base in ("/a", "/asking") for path, rule in PATHS.items() if rule < len(CALLERS)}, reached
 
 
-def backend_try(world, *command):
+def routes_try(world, port):
+    """Sends the spellings that only a route's "*" takes. /m is a second, open way to the backend's paths below /b."""
+    routes = [{"path": path} | ({} if path.endswith("*") else {"methods": ["GET"]}) | ROUTE_RULES[rule]
+              for path, rule in ROUTES.items()]
+    api = {"security": ["staff"], "backends": [{"url": url(port)}],
+           "routes": [*routes, {"path": "/m/*", "backendPath": "/b/*", "open": True}]}
+    gateway = serve_either(world, False, STUB, {"version": 9, "securities": jwt_securities(world, "staff"), "api": api})
+    rng, reached = random.Random(SEED), set()
+    credentials = [{}] + [bearer(world, "login", aud="staff", sub="ann", scope=name) for name in CALLERS[1:]]
+    connection = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
+    # Chance rarely spells one segment and its separator oddly and leaves the rest intact, so all such pairs come first.
+    calls = [(0, f"/{first}/{segment.format('x', upper='X', escape='%78')}{separator}s")
+             for first, segment, separator in itertools.product("bm", SEGMENTS, SEPARATORS)]
+    paths = ["ab", "bh", "bxs", "mh", "mxs", "bx", "cx", "cpx", "xy"]
+    calls += [(rng.choice([0, 0, 1, 2]), spelling_make(rng, rng.choice(paths))) for _ in range(REQUESTS)]
+    for caller, path in calls:
+        response = send(connection, "GET", path, credentials[caller].items())
+        handler = response.getheader("X-Handler")
+        case = f"SEED={SEED}: {CALLERS[caller]} sent {path}; {response.status} from {handler}"
+        assert response.status < 500 and (not handler or ROUTES[handler] <= caller), case
+        reached.add((handler, needs_wildcard(path)))
+    assert reached >= {(path, path.endswith("*")) for path, rule in ROUTES.items() if rule < len(CALLERS)}, reached
+    gateway.stop()
+
+
+def backend_start(world, command, paths):
     port = free_port()
-    world.servers.append(backend := subprocess.Popen([*command, str(port), *PATHS], env=os.environ | {"NODE_PATH": str(TOOLS / "frameworks/node_modules")}))
+    world.servers.append(backend := subprocess.Popen([*command, str(port), *paths], env=os.environ | {"NODE_PATH": str(TOOLS / "frameworks/node_modules")}))
     wait("the backend", lambda: backend.poll() is not None or is_listening(port))
+    return port
+
+
+def backend_try(world, *command):
+    routes_try(world, backend_start(world, command, ROUTES))
+    port = backend_start(world, command, PATHS)
     with running(Service()) as service:
         gateway = serve(world, document(), {"asking": document() + service.extension(headers=["X-Role", "X-Tenant"])},
                         api={"backends": [{"url": url(port)}], "rateLimits": []})
