@@ -2,6 +2,7 @@
 
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/public_path.h"
 #include "gateway/core/http/reading.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -67,20 +68,23 @@ static const char *rule_describe(const struct decision *d, const struct path_ref
 		       : ", which needs %3B and the API's setting " SEMICOLONS;
 }
 
-/* Suggests a route for a page that has only its suffix to tell it from a stricter route. Returns ""
- * if the call's path cannot be a route's. */
+/* Suggests a route for a page that differs from a stricter route only in its suffix. Returns "" if
+ * the call is no GET of a route, or if its path cannot be written as a route. */
 static const char *page_route_suggest(const struct decision *d)
 {
+	const struct contract_path *wide = d->route.path;
+	const struct contract_operation *get = path_find_get(wide);
 	const char *path = arena_dupn(d->a, d->route.rest.at, d->route.rest.n);
-	const enum method method = d->request->method;
 	struct err ignored;
 
-	if (!path_is_wildcard_route(d->route.path) || !(method & (METHOD_GET | METHOD_HEAD)) ||
-		strpbrk(path, "{*") || !contract_template_ok(path, &ignored))
+	if (!get || !(d->request->method & (METHOD_GET | METHOD_HEAD)) ||
+		!path_is_wildcard_route(wide) || strpbrk(path, "{*") ||
+		!contract_template_ok(path, &ignored))
 		return "";
 	return arena_printf(d->a,
-		"; if it is a page of its own, add the route {path: \"%s\", methods: [GET]} with the settings of %s",
-		route_forward(d->a, &d->route, span_of("")).at, d->route.path->template);
+		"; if it is a page of its own, add the route {path: \"%s\", methods: [GET]%s} with the other settings of %s",
+		route_forward(d->a, &d->route, span_of("")).at,
+		operation_is_open(get) ? ", open: true" : "", wide->template);
 }
 
 static const char *rival_describe(const struct decision *d, const struct path_refusal *refusal)

@@ -113,7 +113,7 @@ def the_caller_learns_the_character_and_the_log_the_route(world, _):
                                 ("/vault%5Cin", "%5C", "/vault/in/*"), ("/vault%2Fin", "%2F", "/vault/in/*"),
                                 ("/vault/in%3Bx", "%3B", "/vault/in/*"), ("/Account", "letter case", "/account/*"),
                                 ("/a/../b", "dot segment", ""),
-                                ("/account.js", "suffix", 'add the route {path: "/account.js", methods: [GET]}')):
+                                ("/account.js", "suffix", '{path: "/account.js", methods: [GET], open: true}')):
         told = json.loads(call(gateway, path).body)["detail"]
         assert cause in told and "/*" not in told, (path, told)
         assert detail in gateway.logged(path)[0].get("detail", ""), path
