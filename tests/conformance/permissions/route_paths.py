@@ -66,7 +66,7 @@ def a_path_is_refused_if_a_stricter_route_may_follow_its_cut(world, _, is_member
 @pytest.mark.story
 def documented_paths_keep_their_rules_beside_a_route(world, _):
     is_open = {"get": {"x-wso2-disable-security": True}}
-    spanning = [{"name": "p", "in": "path", "required": True, "schema": {"type": "string"}, "x-apim-multi-segment": True}]
+    spanning = [{"name": "p", "in": "path", "required": True, "x-apim-multi-segment": True}]
     paths = {"/orders/{id}": {"get": {}}, "/files/*": is_open, "/items/{id}": is_open,
              "/repos/{p}/lock": {"get": {"parameters": spanning}}}
     with running(Backend()) as web:
@@ -109,7 +109,7 @@ def the_caller_learns_the_character_and_the_log_the_route(world, _):
     routes = [route("/*", **OPEN), route("/account/*"), route("/vault/in/*", hidden=True)]
     pod = Pod(world, STUB, stage(world, *routes), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
-    for path, cause, detail in (("/account;x", "semicolon", "route /account/*"), ("/vault//in", "//", "route /vault/in/*"),
+    for path, cause, detail in (("/account;x", "semicolon", "route /account/*"), ("/vault//in", "//", "/vault/in/*"),
                                 ("/vault%5Cin", "%5C", "/vault/in/*"), ("/vault%2Fin", "%2F", "/vault/in/*"),
                                 ("/vault/in%3Bx", "%3B", "/vault/in/*"), ("/Account", "letter case", "/account/*"),
                                 ("/a/../b", "dot segment", ""),

@@ -118,7 +118,8 @@ def routes_try(world, port):
 
 def backend_start(world, command, paths):
     port = free_port()
-    world.servers.append(backend := subprocess.Popen([*command, str(port), *paths], env=os.environ | {"NODE_PATH": str(TOOLS / "frameworks/node_modules")}))
+    environment = os.environ | {"NODE_PATH": str(TOOLS / "frameworks/node_modules")}
+    world.servers.append(backend := subprocess.Popen([*command, str(port), *paths], env=environment))
     wait("the backend", lambda: backend.poll() is not None or is_listening(port))
     return port
 

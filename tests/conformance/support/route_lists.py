@@ -161,13 +161,13 @@ def callers_make(world):
 
 def echo_check(model, method, target, caller, echo):
     """Checks a call that has reached a backend."""
-    path = decoded(target)
+    path, received = decoded(target), (echo["port"], decoded(echo["target"]))
     own = model.route_find(method, path)
     # A parameter takes no empty segment, and not "a;v" if a literal is "a". So a wider route may have the call.
     if "%3B" in target or needs_wildcard(target):
-        own = next(route for route in model.routes if route.explains(method, path, echo["port"], decoded(echo["target"]), caller)
+        own = next(route for route in model.routes if route.explains(method, path, *received, caller)
                    and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[:len(route.path) - 1])))
-    assert not isinstance(own, int) and own.explains(method, path, echo["port"], decoded(echo["target"]), caller), echo["target"]
+    assert not isinstance(own, int) and own.explains(method, path, *received, caller), echo["target"]
     if any("headers" in rule for rule in model.rules):
         assert "x-user" not in [name.lower() for name, _ in echo["headers"]], "the backend trusts the caller's X-User"
     for read, backend in readings(echo["target"]).items():
@@ -266,5 +266,6 @@ def route_lists_run(world, n):
                     run.list_check(seed)
             seen += run.seen
     print(f"# {n} lists of routes: {dict(seen)}", flush=True)
-    expected = {"lists", "refused lists", "fell through", "odd spellings", "odd rests", "warnings", 200, 400, 401, 403, 404, 405, GONE}
+    expected = {"lists", "refused lists", "fell through", "odd spellings", "odd rests", "warnings",
+                200, 400, 401, 403, 404, 405, GONE}
     assert set(seen) >= expected | (set(WARNINGS) if n >= 500 else set()), seen

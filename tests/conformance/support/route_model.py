@@ -300,10 +300,11 @@ class Model:
             return matches(template, part) or (len(template) > len(part) and matches(template[:len(part)], part))
         stricter = [route for route in self.routes if route is not own
                     and any(not route.guards(other) <= own.guards(method) for other in route.methods)]
+        moved = [route for route in stricter if route.port == own.port and (own.is_moved or route.is_moved)]
         # A route that is hidden or responds also has a path at the backends of wider routes.
-        return any(reaches(route.path, cut) and rank(route.path) <= rank(own.path)
-                   or route.port == own.port and (own.is_moved or route.is_moved) and reaches(route.backend_path, own.target(cut))
-                   for route in stricter) or any(self.closed_pairs(own.port, method))
+        return (any(reaches(route.path, cut) and rank(route.path) <= rank(own.path) for route in stricter)
+                or any(reaches(route.backend_path, own.target(cut)) for route in moved)
+                or any(self.closed_pairs(own.port, method)))
 
     def guards_at_backend(self, own, method, path):
         """Returns the guards of the routes that name a path at the backend of `own`. A route that has all paths of `own` does not count,

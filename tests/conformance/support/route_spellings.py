@@ -1,6 +1,6 @@
 """Odd spellings of a path, and the ways in which real backends read them.
 
-A path is a tuple of decoded segments, as in route_model.py. An empty segment matches a parameter, as it does in Fastify.
+A path is a tuple of decoded segments, as in route_model.py. An empty segment matches a parameter, as in Fastify.
 """
 import re
 from urllib.parse import unquote
