@@ -215,6 +215,11 @@ static bool claim_header_can_be_forged(const struct served_operation *s)
 	return s->op->had_forgeable_header;
 }
 
+static bool redirect_adds_slash(const struct served_operation *s)
+{
+	return s->path->bare_methods != 0;
+}
+
 static bool semicolon_can_pass_parameter(const struct served_operation *s)
 {
 	return s->api->allows_encoded_semicolons && s->api->n_paths > 1 &&
@@ -274,6 +279,7 @@ static const struct known_fault faults[] = {
 		"calls can reach the backend path of a route that is hidden or has respond" },
 	{ STAGE_VERSION_ROUTE_GUARDS, claim_header_can_be_forged,
 		"a caller can forge the claim headers of a rule that matches nothing" },
+	{ STAGE_VERSION_LAST_SLASH, redirect_adds_slash, "a redirect that adds a slash loops" },
 	{ STAGE_VERSION_SEMICOLONS, semicolon_can_pass_parameter,
 		"a path with %3B can bypass the guards of a path with a parameter" },
 };

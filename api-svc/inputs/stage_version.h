@@ -35,6 +35,7 @@ enum {
 	STAGE_VERSION_FAILED_CALLS = 10,  /* one timeout takes no backend down */
 	STAGE_VERSION_ROUTE_GUARDS = 10,  /* keeps them beside closed routes and wider rules */
 	STAGE_VERSION_ONLY_PROXY = 10,	  /* serves port 80, and can leave /health to a route */
+	STAGE_VERSION_LAST_SLASH = 10,	  /* a redirect that adds one does not loop */
 	STAGE_VERSION_SEMICOLONS = 10,	  /* "%3B" passes no guarded parameter */
 };
 

@@ -261,6 +261,9 @@ static void an_old_image_reports_the_guards_of_routes_that_it_loses(void **state
 #define FROM_CLAIM "'optional':true,'headers':{'request':{'fromClaims':{'X-User':'sub'}}}"
 	static const char *const cases[][2] = {
 		{ "'routes':[" WIDE "]", NO_FAULT },
+		{ "'routes':[{'path':'/a','methods':['GET'],'open':true,'respond':" REDIRECT(
+			  "/t/a/") "}]",
+			"adds a slash loops" },
 		{ "'routes':[" WIDE ",{'path':'/a/b/*','hidden':true}]", "route that is hidden" },
 		{ "'operations':[{'match':'gone'," FROM_CLAIM "}]", "forge the claim headers" },
 		{ "'operations':[{'match':'GET /x'," FROM_CLAIM "}]", NO_FAULT },
