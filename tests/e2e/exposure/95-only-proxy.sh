@@ -105,7 +105,7 @@ no_request_failed "no call on a kept connection failed"
 
 # ---- the application's /health ----
 
-within 60 "/health reaches the application" prints '^200 https://' visit shop.example /health
+within 60 "/health succeeds while the application runs" prints '^200 https://' visit shop.example /health
 k scale deployment web --replicas=0 >/dev/null
 within 60 "a monitor sees that the application is down" prints '^502 https://' visit shop.example /health
 now "the probes' path still reports a healthy gateway" prints '^200 https://' visit shop.example /health/

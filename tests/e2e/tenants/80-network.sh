@@ -49,7 +49,7 @@ deploy_store() {
 		document "$NS" '!/products' /products/101
 		echo '  /products/151: {get: {x-wso2-disable-security: true, x-wso2-throttling-tier: ten, responses: {"200": {description: fine}}}}'
 	} | give store-swagger
-	api store '{"replicas": 2}'
+	api store '{"replicas": 2, "service": {"redirectHTTP": true}}'
 }
 answers() { request 200 store "/$NS/1.0.0/products"; }
 gateway_ips() { k get pods -l app=store -o jsonpath='{.items[*].status.podIP}'; }
@@ -105,6 +105,7 @@ check_store() { # TEAM
 	within 180 "$1: the API is built and rolled out" ready store
 	untrack_gateways
 	within 30 "$1: it answers through its load balancer" answers
+	within 30 "$1: its port 80 redirects" prints '^308$' curl -s -m 5 -o /dev/null -w '%{http_code}' "http://$(address store)/"
 	within 60 "$1: its replicas hear each other" replicas_meet
 	same "$1: they share a limit" 10 "$(calls_passed)"
 	within 30 "$1: its usage is on the bus" grep -F "evt.usage.$NS.store" "$TMP/events"
