@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "cli/manifests/cluster.h"
 #include "compiler/openapi/model.h"
@@ -47,6 +48,10 @@ static void ports_compare(struct reader *r, const struct version *old, const str
 			fresh->shared_gateway
 				? arena_printf(r->a, " in %s", gateway_text(r->a, fresh))
 				: "");
+	if (gateways_spec(old->resolved, old->shared_gateway).redirects_http &&
+		!gateways_spec(fresh->resolved, fresh->shared_gateway).redirects_http)
+		reader_warn(r, CODE, cause_of(r->a, old, fresh, "service.redirectHTTP"),
+			"port 80 closes, so calls to http:// URLs and HTTP-01 challenges will fail; to keep it, set service.redirectHTTP: true");
 }
 
 static bool service_is_balanced(const struct version *v)

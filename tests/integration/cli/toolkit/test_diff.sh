@@ -58,8 +58,11 @@ END
 s/basePath/service: {port: 443}, &/|AddressChanged
 s/basePath/service: {port: 9095}, &/|
 s/basePath/service: {type: ClusterIP}, &/|AddressChanged
+s/basePath/service: {redirectHTTP: true}, &/|
 s/443/8443/|
 END
+	sed 's/basePath/service: {redirectHTTP: true}, &/' old.yaml >new.yaml
+	fails_with 1 'port 80 closes' toolkit diff new.yaml old.yaml --strict
 	sed 's/basePath/sharedGateway: shop, &/' old.yaml >new.yaml
 	fails_with 1 'port of Service "store" changes from 9095 to 443' toolkit diff old.yaml new.yaml --strict
 	fails_with 1 'port of Service "store" changes from 443 to 9095' toolkit diff new.yaml old.yaml --strict
