@@ -72,6 +72,10 @@ static bool field_is_stated(const struct guard_pair *pair, const char *field)
 {
 	const struct model_rule *rule = guard_find_rule(pair->lax, field, NULL);
 
+	/* A rule for "*" beats a route's `hidden` and `respond`, but the route still has them. */
+	if (rule && rule->is_for_all && pair->lax->route &&
+		json_get(pair->lax->route->rule.place.at, field))
+		return true;
 	return setting_joins_route(pair->lax, rule, field) ||
 	       (rule && !operation_has_rule(pair->strict, rule));
 }

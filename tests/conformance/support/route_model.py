@@ -140,6 +140,8 @@ class Model:
                 is_wanted = not own.is_documented and (own.port == other.port) == shares_backend
                 if is_wanted and own.forwards(method) and has_method:
                     guards = other.guards_below(method if method in other.methods else other.methods[0])
+                    if other.is_documented and "hidden" in other.fields and "hidden" in own.ruled("*"):
+                        guards -= {"hidden"}  # No rule matches a removed operation, so this one is an exception.
                     yield own, other, method, guards
 
     def takers(self, method, path):

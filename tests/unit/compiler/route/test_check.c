@@ -280,6 +280,7 @@ static void a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback(
 		{ "{path: /*, hidden: true, " OFFICE "}, {path: /a/*}", "spec.routes[1]: lacks the source ranges of" },
 		{ "{path: /*, methods: [DELETE], respond: {status: 403}}, {path: /a/*}", "spec.routes[1]: lacks the setting respond" },
 		{ "{path: /*}, {path: /a/*}", "spec.routes[1]: lacks the setting hidden", "{match: DELETE /*, hidden: true}" },
+		{ "{path: /a/*, methods: [GET]}, {path: /a/b/*, hidden: false}", NULL, "{match: '*', hidden: false}, {match: GET /a/*, hidden: true}" },
 		{ INTERNAL },
 		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*}", "warning: spec.routes[2].hidden: lacks the setting hidden of the route /a/b/*" },
 		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*, hidden: false}" },
