@@ -93,7 +93,7 @@ static bool route_is_stricter(
 	const struct api_operation ours = operation_find(r->route, r->method);
 	const struct api_operation theirs = operation_find(other, r->method);
 
-	if (!ours.operation || !other->path || other->path == r->route->path)
+	if (!ours.operation || !other->api || !other->path || other->path == r->route->path)
 		return false;
 	/* A redirect that adds a slash guards nothing, because any caller can add it. */
 	if (other->path->bare_methods & r->method)
@@ -307,7 +307,7 @@ static struct span path_before_rest(const struct route *route, struct span path)
 {
 	struct span left = path;
 
-	if (!path_is_wildcard_route(route->path))
+	if (!route->api || !route->path || !path_is_wildcard_route(route->path))
 		return path;
 	const char *base = route->api->base_path, *template = route->path->template;
 	uint32_t n = contract_template_segment(base, strchr(base, '\0')) +
