@@ -402,6 +402,9 @@ static const struct {
 	{ .guard = "\"headers\":{\"request\":{\"remove\":[\"X-Role\"]}}" },
 	{ .guard = "\"claims\":{\"team\":[\"hr\"]}" },
 	{ .guard = "\"tool\":{\"enabled\":false}", .beside = ",'mcp':{'enabled':true}" },
+	{ .guard = "\"cors\":{\"allowOrigins\":[\"https://a.example\"]}",
+		.beside = ",'tokenFrom':{'cookie':'token'},"
+			  "'cors':{'allowOrigins':['https://b.example'],'allowCredentials':true}" },
 	{ .guard = "\"rateLimits\":[\"10kPerMin\"]" },
 	{ .guard = "\"maxBodySize\":\"1Ki\"" },
 	{ .guard = "\"validation\":{\"requests\":\"enforce\"}" },
