@@ -21,7 +21,6 @@
 #include "compiler/extension.h"
 #include "compiler/lint/matches.h"
 #include "compiler/route/put.h"
-#include "compiler/route/undocumented.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -158,19 +157,17 @@ static void shadow_compare(struct diff *d, const struct model_path *old,
 static void removal_report(struct diff *d, const struct model_operation *op, bool is_hidden)
 {
 	const struct model_operation *heir = is_hidden ? NULL : diff_find_heir(d, op);
+	const struct model_operation *taker =
+		op->route || is_hidden
+			? NULL
+			: diff_find_taker(d, d->fresh_model, op->method, op->template);
 	const char *name = op->route ? arena_printf(d->a, "%s ", operation_describe(d->a, op)) : "";
 
-	if (!op->route && !is_hidden && d->fresh_model->contract.has_partial_document &&
-		diff_spend(d, d->fresh_model->paths.n)) {
-		const struct model_operation *taker =
-			undocumented_find_taker(d->fresh_model, op->method, op->template);
-
-		if (taker) {
-			reader_refuse(d->old, "OperationRemoved", op->place,
-				"was removed, so its calls go to %s, which does not validate them",
-				operation_describe(d->a, taker));
-			return;
-		}
+	if (taker) {
+		reader_refuse(d->old, "OperationRemoved", op->place,
+			"was removed, so its calls go to %s, which does not validate them",
+			operation_describe(d->a, taker));
+		return;
 	}
 	if (!heir) {
 		reader_refuse(d->old, "OperationRemoved", op->place, "%s%s", name,
@@ -183,12 +180,36 @@ static void removal_report(struct diff *d, const struct model_operation *op, boo
 	operations_compare(d, op, heir);
 }
 
+/* Follows the calls of a documented path whose methods the old version left to a route. */
+static void omitted_methods_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *fresh)
+{
+	for (unsigned int bit = METHOD_GET; bit < METHOD_OTHER; bit <<= 1) {
+		const enum method method = (enum method)bit;
+		const struct model_operation *was =
+			diff_find_taker(d, d->old_model, method, old->template);
+		const struct model_operation *now = path_operation(fresh, method);
+
+		if (!was || method == METHOD_HEAD)
+			continue;
+		if (now)
+			takeover_compare(
+				d, &(struct model_path){ .template = was->template }, was, now);
+		else if (!diff_find_taker(d, d->fresh_model, method, fresh->template))
+			reader_refuse(d->fresh, "OperationRemoved", fresh->place,
+				"no longer leaves %s to %s, so those calls get 404 or 405; document that method, or keep the route's guards no weaker than those of this path",
+				method_name(method), operation_describe(d->a, was));
+	}
+}
+
 /* Compares the operations of a path. `fresh` is NULL if the path was removed. */
 static void paths_compare(
 	struct diff *d, const struct model_path *old, const struct model_path *fresh)
 {
 	if (fresh)
 		implied_compare(d, old, fresh);
+	if (fresh && !old->is_route && !d->only)
+		omitted_methods_compare(d, old, fresh);
 	vec_foreach (const struct model_operation *, op, &old->operations) {
 		const struct model_operation *now =
 			fresh ? path_operation(fresh, op->method) : NULL;

@@ -4,6 +4,7 @@
 #include "compiler/openapi/template.h"
 #include "compiler/route/loss.h"
 #include "compiler/route/put.h"
+#include "compiler/route/undocumented.h"
 #include "gateway/core/http/route.h"
 
 bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_path *path,
@@ -11,6 +12,14 @@ bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_pa
 {
 	return templates_overlap(template, path->template) && diff_spend(d, m->paths.n) &&
 	       path_gets_calls(m, path, template, method);
+}
+
+const struct model_operation *diff_find_taker(
+	struct diff *d, struct model *m, enum method method, const char *template)
+{
+	if (!m->contract.has_partial_document || !diff_spend(d, m->paths.n))
+		return NULL;
+	return undocumented_find_taker(m, method, template);
 }
 
 /* Returns the operation of a new path if it is an heir of `old`, and one of them is a route. */

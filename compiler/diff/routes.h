@@ -19,4 +19,8 @@ bool diff_report_weaker_heir(
 /* Returns the new route that gets all calls of a removed route's operation, or NULL. */
 const struct model_operation *diff_find_heir(struct diff *d, const struct model_operation *old);
 
+/* Works like undocumented_find_taker for one of the two models, and charges the budget. */
+const struct model_operation *diff_find_taker(
+	struct diff *d, struct model *m, enum method method, const char *template);
+
 #endif

@@ -42,8 +42,9 @@ def a_route_takes_what_the_document_omits(world, _, is_member):
     headers = staff(world) | JSON
     assert [call(gateway, "/api/orders", headers, "POST", body).status for body in ("{}", '{"sku": 1}')] == [400, 200]
     expect(gateway, {"GET /api/orders": 401, "GET /api/customers/7": 401, "GET /other": 404})
-    expect(gateway, {"GET /api/orders": 200, "HEAD /api/orders": 200, "DELETE /api/orders/": 200, "GET /api/ORDERS": 200,
-                     "POST /api/orders/7": 200, "POST /api/orders/": 400, "POST /api/ORDERS": 400,
+    expect(gateway, {"GET /api/orders": 200, "HEAD /api/orders": 200, "DELETE /api/orders/": 200,
+                     "GET /api/ORDERS": 200, "POST /api/orders/7": 200,
+                     "POST /api/orders/": 400, "POST /api/ORDERS": 400,
                      "POST /api/orders.json": 400, "POST /api/orders%2F": 400, "POST /api/orders;a": 400,
                      "GET /api/refunds": 405, "GET /api/Refunds": 400, "GET /api/refunds.json": 400,
                      "HEAD /api/users": 403, "HEAD /api/USERS": 400, "DELETE /api/users": 405,

@@ -132,8 +132,8 @@ class Run:
         rules = {key: {"hidden": True} if chance.random() < 0.1 else fields_make(chance, stated)
                  for key in self.operations if key != self.removed}
         model = Model(routes, rules | {self.removed: {"hidden": True}})
-        spec = self.spec | {"routes": routes,
-                            "operations": [{"match": " ".join(key)} | fields for key, fields in rules.items() if fields]}
+        operations = [{"match": " ".join(key)} | fields for key, fields in rules.items() if fields]
+        spec = self.spec | {"routes": routes, "operations": operations}
         refusal = self.pod.refusal(self.pod.offer(api=spec))
         self.seen["refused lists" if refusal else "lists"] += 1
         try:

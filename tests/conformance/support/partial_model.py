@@ -82,7 +82,8 @@ class Model:
 
     def may_refuse(self):
         """A wildcard must also keep the guards of a path that ends with a parameter in its place."""
-        return any(self.refusal(route, own, False) or (own.path == (*route.path[:-1], "{p}") and own.guards - route.guards)
+        return any(self.refusal(route, own, False)
+                   or (own.path == (*route.path[:-1], "{p}") and own.guards - route.guards)
                    for route, own in self.overlaps())
 
     # ---- calls ----
@@ -110,7 +111,7 @@ class Model:
         return next(refusals, 400 if own.is_documented and not is_valid else 200)
 
     def at_backend(self, method, path):
-        """Returns the guards that a route's call needs if the backend reads it as the path, and whether it is documented."""
+        """Returns the guards that a route's call needs at this path of the backend, and whether it is documented."""
         # As in any API, a more specific route takes its calls from a documented path with parameters.
         nearer = itertools.takewhile(lambda entry: entry.is_documented or entry.method != method, self.matching(path))
         matching = [entry for entry in nearer if entry.is_documented]

@@ -156,6 +156,22 @@ static void diff_follows_the_calls_between_the_document_and_the_route(void **sta
 	assert_reported(a, &found, "", "which lacks the scope \"a\"");
 }
 
+static void diff_follows_the_omitted_methods_of_a_documented_path(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *with_get =
+		"/api/orders: {post: {operationId: order}, get: {parameters: [{name: n, in: query, required: true}]}}";
+	const struct toolkit_inputs old = api_of(a, ORDERS, REST(""), "");
+	struct toolkit_diagnostics found = diff(a, old, old);
+
+	assert_reported(a, &found, "nothing has changed", "");
+	found = diff(a, old, api_of(a, with_get, REST(""), ""));
+	assert_reported(a, &found, "", "takes calls from /api/*");
+	found = diff(
+		a, old, api_of(a, ORDERS, REST(""), "operations: [{match: order, scopes: [a]}]"));
+	assert_reported(a, &found, "", "no longer leaves GET to the route /api/*");
+}
+
 static void a_release_cannot_leave_a_guarded_operation_to_the_route(void **state UNUSED)
 {
 	static const char *const examples[][3] = {
@@ -190,6 +206,7 @@ int main(void)
 		cmocka_unit_test(check_notes_the_methods_that_a_guarded_operation_closes),
 		cmocka_unit_test(diff_names_each_default_that_a_document_changes),
 		cmocka_unit_test(diff_follows_the_calls_between_the_document_and_the_route),
+		cmocka_unit_test(diff_follows_the_omitted_methods_of_a_documented_path),
 		cmocka_unit_test(a_release_cannot_leave_a_guarded_operation_to_the_route),
 	};
 
