@@ -35,11 +35,19 @@ $B/gateway/modules.o: $(NGINX_TREE)/objs/ngx_http_apim_module_modules.c
 	$(Q)$(CC) $(STD) $(OPT) -g -fPIC $(SANFLAGS) $(NGINX_INC) -c $< -o $@
 
 # Only what nginx looks for is visible: our names must not meet those of the program or of other libraries.
-$(GATEWAY_MODULE): $B/gateway/modules.o $(module_obj) $B/libgateway.a gateway/nginx/module.map
+module_needs := $B/gateway/modules.o $B/libgateway.a gateway/nginx/module.map
+define module_link # further flags
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) -shared $(filter-out -pie,$(ALL_LDFLAGS)) -Wl,--version-script=gateway/nginx/module.map -Wl,-Bsymbolic \
+	$(Q)$(CC) -shared $(filter-out -pie,$(ALL_LDFLAGS)) $1 -Wl,--version-script=gateway/nginx/module.map -Wl,-Bsymbolic \
 		$(objects) $B/libgateway.a -o $@ $(CORE_LDLIBS)
+endef
+ifeq ($(TRAINING),)
+$(GATEWAY_MODULE): $(module_obj) $(module_needs)
+	$(module_link)
+else
+include deploy/dist/training/module.mk
+endif
 
 PKG_gateway/launcher := $(call pc,libcrypto)
 $B/obj/gateway/launcher/template.o: gateway/launcher/nginx.conf.in
