@@ -5,8 +5,8 @@
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/stage_version.h"
 #include "compiler/policy/policy.h"
+#include "gateway/core/contract/cache_control.h"
 #include "gateway/core/contract/contract.h"
-#include "gateway/core/http/header_rules.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -184,8 +184,7 @@ static bool cache_overlooks_session(const struct served_operation *s)
 
 static bool cache_overlooks_rule(const struct served_operation *s)
 {
-	return response_is_cached(s) &&
-	       header_rules_set(s->op->traffic->response_headers, "cache-control");
+	return response_is_cached(s) && traffic_forbids_caching(s->op->traffic);
 }
 
 /* Under such an override, only the API's own value can leave the cache off. */

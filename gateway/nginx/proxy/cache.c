@@ -1,9 +1,8 @@
 #include "gateway/nginx/proxy/cache.h"
 
-#include <strings.h>
-
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
+#include "gateway/core/contract/cache_control.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
@@ -251,28 +250,13 @@ void cache_invalidate_member(const struct apim *m)
 
 /* ---- what requests and answers say ---- */
 
-/* A directive of a list like Cache-Control's, with or without a value. */
-static bool has_directive(struct span list, const char *name)
-{
-	size_t n = strlen(name);
-
-	for (size_t i = 0; i + n <= list.n; i++) {
-		bool begins = i == 0 || list.at[i - 1] == ',' || list.at[i - 1] == ' ';
-		bool ends = i + n == list.n || strchr(",= ;", list.at[i + n]);
-
-		if (begins && ends && strncasecmp(list.at + i, name, n) == 0)
-			return true;
-	}
-	return false;
-}
-
 static bool is_asked_for(struct ctx *ctx, const char *directive)
 {
 	struct span value;
 	size_t n;
 
 	return header_find(ctx->request, "cache-control", &value, &n) &&
-	       has_directive(value, directive);
+	       cache_control_has(value, directive);
 }
 
 struct span cache_bypass(struct ctx *ctx)
@@ -282,7 +266,7 @@ struct span cache_bypass(struct ctx *ctx)
 	bool fresh = is_asked_for(ctx, "no-cache") || is_asked_for(ctx, "no-store") ||
 		     is_asked_for(ctx, "max-age=0") ||
 		     (header_find(ctx->request, "pragma", &value, &n) &&
-			     has_directive(value, "no-cache"));
+			     cache_control_has(value, "no-cache"));
 
 	return span_of(fresh ? "1" : "");
 }
@@ -296,7 +280,7 @@ static bool answer_says(ngx_http_request_t *r, const char *directive)
 {
 	header_foreach (h, &r->headers_out.headers)
 		if (h->hash != 0 && header_is(h, "cache-control") &&
-			has_directive(span_of_ngx(&h->value), directive))
+			cache_control_has(span_of_ngx(&h->value), directive))
 			return true;
 	return false;
 }
@@ -337,27 +321,14 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 	return place_has_credentials(ctx, KEY_IN_QUERY, query);
 }
 
-/* Returns whether a response rule forbids shared caches to store the response. The rules are
- * applied later, so nginx sees only the backend's Cache-Control. */
-static bool rules_forbid_storing(const struct header_rules *rules)
-{
-	for (size_t i = 0; rules && i < rules->n_set; i++) {
-		const struct span value = span_of(rules->set[i].value);
-
-		if (str_eq_nocase(rules->set[i].name, "cache-control") &&
-			(has_directive(value, "private") || has_directive(value, "no-store")))
-			return true;
-	}
-	return false;
-}
-
 /* Returns whether other callers may get this response. If the request had credentials, the response
  * must allow that (RFC 9111, 3.5). */
 static bool response_is_shareable(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
 
-	if (rules_forbid_storing(verdict_traffic(v)->response_headers))
+	/* The rules are applied later, so nginx sees only the backend's Cache-Control. */
+	if (traffic_forbids_caching(verdict_traffic(v)))
 		return false;
 	if (answer_says(r, "public") || answer_says(r, "s-maxage"))
 		return true;
@@ -425,7 +396,7 @@ static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
 		ngx_time() + (time_t)verdict_traffic(&ctx->verdict)->cache_s);
-	if (r->upstream->cacheable)
+	if (may_store)
 		cache_size_check_soon(apim_of(r));
 }
 

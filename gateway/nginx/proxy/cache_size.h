@@ -10,7 +10,7 @@
 bool cache_size_configure(ngx_conf_t *cf, struct apim *m);
 bool cache_size_start(struct apim *m, ngx_cycle_t *cycle);
 
-/* Schedules a check of the size, because this worker is about to store a response. */
+/* Schedules a check of the size, because this worker may be about to store a response. */
 void cache_size_check_soon(const struct apim *m);
 
 #endif
