@@ -2,6 +2,7 @@
 
 This one thread is both the client and the backend, on loopback. nginx runs only when it is asked to: see lockstep.h.
 """
+
 import collections
 import contextlib
 import json
@@ -23,8 +24,10 @@ import workload
 CALLS = 6000
 TIMEOUT_S = 30  # for one step, which takes microseconds
 BODY = json.dumps({"id": 7, "state": "shipped", "items": [{"sku": "AB-1", "count": 2}] * 4}).encode()
-RESPONSE = (b"HTTP/1.1 200 OK\r\nServer: shop\r\nDate: Fri, 15 Jan 2027 08:00:00 GMT\r\n"
-            b"Content-Type: application/json\r\nContent-Length: %d\r\nConnection: keep-alive\r\n\r\n%s" % (len(BODY), BODY))
+RESPONSE = (
+    b"HTTP/1.1 200 OK\r\nServer: shop\r\nDate: Fri, 15 Jan 2027 08:00:00 GMT\r\n"
+    b"Content-Type: application/json\r\nContent-Length: %d\r\nConnection: keep-alive\r\n\r\n%s" % (len(BODY), BODY)
+)
 DATA, HEADERS, SETTINGS, WINDOW_UPDATE = 0, 1, 4, 8
 END_STREAM, ACK, END_HEADERS = 1, 1, 4
 Result = TypeVar("Result")
@@ -36,7 +39,7 @@ class Nginx:
     def __init__(self, command: list[str], log: Path) -> None:
         self.control, theirs = socket.socketpair()
         with theirs, open(log, "wb") as out:
-            self.process = subprocess.Popen(command, stdin=theirs, stdout=out, env={})
+            self.process = subprocess.Popen(command, stdin=theirs.fileno(), stdout=out, env={})
         self.control.settimeout(TIMEOUT_S)
         self.await_idle()
 
@@ -107,8 +110,15 @@ class Http1:
         return self.nginx.step_until(lambda: self.socket.recv(65536)) or sys.exit("train: the gateway has hung up")
 
     def send(self, call: workload.Call) -> None:
-        headers = {"Host": "shop.example"} | call.headers | ({"Content-Length": str(len(call.body))} if call.body else {})
-        lines = [f"{call.method} {call.path} HTTP/1.1", *(f"{name}: {value}" for name, value in headers.items()), "", ""]
+        headers = (
+            {"Host": "shop.example"} | call.headers | ({"Content-Length": str(len(call.body))} if call.body else {})
+        )
+        lines = [
+            f"{call.method} {call.path} HTTP/1.1",
+            *(f"{name}: {value}" for name, value in headers.items()),
+            "",
+            "",
+        ]
         self.socket.sendall("\r\n".join(lines).encode() + call.body)
 
     def await_response(self) -> None:
@@ -132,8 +142,12 @@ class Http2(Http1):
     def __init__(self, nginx: Nginx, port: int) -> None:
         super().__init__(nginx, port, "h2")
         self.stream, self.unread = -1, b""
-        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, b"")
-                            + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)) + frame(SETTINGS, ACK, 0, b""))
+        self.socket.sendall(
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+            + frame(SETTINGS, 0, 0, b"")
+            + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+            + frame(SETTINGS, ACK, 0, b"")
+        )
         nginx.command(b"s")
 
     def send(self, call: workload.Call) -> None:
@@ -165,14 +179,43 @@ def gateway_prepare(work: Path, run: list[str], programs: Path, module: Path, st
     (work / "documents/shop.json").write_text(json.dumps(workload.document()))
     for name, content in (workload.credentials() | {"conf": stage}).items():
         (work / f"{name}.json").write_text(json.dumps(content))
-    subprocess.run([*run, programs / "toolkit", "compile", "--swagger", work / "documents", "--conf", work / "conf.json",
-                    "--out", work], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(
+        [
+            *run,
+            programs / "toolkit",
+            "compile",
+            "--swagger",
+            work / "documents",
+            "--conf",
+            work / "conf.json",
+            "--out",
+            work,
+        ],
+        check=True,
+        stdout=subprocess.DEVNULL,
+    )
     http, https, metrics = free_ports(3)
-    variables = {"CONTRACT": work / "contract.json", "RUN_DIR": work / "run", "CREDENTIALS_DIR": work, "MODULE": module,
-                 "BIND": "127.0.0.1", "HTTP_PORT": http, "HTTPS_PORT": https, "METRICS_PORT": metrics, "WORKERS": 1,
-                 "MEMORY_MIB": 256, "USAGE_URL": "nats://127.0.0.1:1", "USAGE_API": "shop/shop", "LOG_LEVEL": "warn"}
-    subprocess.run([*run, programs / "gateway", "--prepare"], check=True, stdout=subprocess.DEVNULL,
-                   env={f"GATEWAY_{name}": str(value) for name, value in variables.items()})
+    variables = {
+        "CONTRACT": work / "contract.json",
+        "RUN_DIR": work / "run",
+        "CREDENTIALS_DIR": work,
+        "MODULE": module,
+        "BIND": "127.0.0.1",
+        "HTTP_PORT": http,
+        "HTTPS_PORT": https,
+        "METRICS_PORT": metrics,
+        "WORKERS": 1,
+        "MEMORY_MIB": 256,
+        "USAGE_URL": "nats://127.0.0.1:1",
+        "USAGE_API": "shop/shop",
+        "LOG_LEVEL": "warn",
+    }
+    subprocess.run(
+        [*run, programs / "gateway", "--prepare"],
+        check=True,
+        stdout=subprocess.DEVNULL,
+        env={f"GATEWAY_{name}": str(value) for name, value in variables.items()},
+    )
     # The format of the control group's statistics differs between machines, and so would the profile.
     conf = work / "run/nginx.conf"
     conf.write_text(re.sub(r"apim_memory_stat_file .*", "apim_memory_stat_file /dev/null;", conf.read_text()))
@@ -188,8 +231,21 @@ def train(work: Path, sysroot: Path, programs: Path, training: Path) -> None:
     http, https = gateway_prepare(work, run, programs, training / "module.so", workload.stage(issuer, backend.ports))
     usage = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
     usage.bind(str(work / "run/usage.socket"))
-    nginx = Nginx([*run, "--preload", str(training / "lockstep.so"), str(sysroot / "usr/sbin/nginx"), "-e", "stderr",
-                   "-c", str(work / "run/nginx.conf"), "-g", "master_process off;"], work / "access.log")
+    nginx = Nginx(
+        [
+            *run,
+            "--preload",
+            str(training / "lockstep.so"),
+            str(sysroot / "usr/sbin/nginx"),
+            "-e",
+            "stderr",
+            "-c",
+            str(work / "run/nginx.conf"),
+            "-g",
+            "master_process off;",
+        ],
+        work / "access.log",
+    )
     clients = [Http1(nginx, http, None), Http1(nginx, https, "http/1.1"), Http2(nginx, https)]
     expected: collections.Counter[int] = collections.Counter()
     nginx.command(b"r")  # the start depends on the machine, and its speed does not matter
@@ -211,7 +267,9 @@ def train(work: Path, sysroot: Path, programs: Path, training: Path) -> None:
     nginx.process.wait()
     logged = collections.Counter(json.loads(line)["status"] for line in (work / "access.log").read_text().splitlines())
     if logged != expected:
-        sys.exit(f"train: the responses had the statuses {dict(logged)}, expected {dict(expected)}; correct workload.py")
+        sys.exit(
+            f"train: the responses had the statuses {dict(logged)}, expected {dict(expected)}; correct workload.py"
+        )
     if not any(training.rglob("*.gcda")):
         sys.exit(f"train: the module has written no profile to {training}")
 

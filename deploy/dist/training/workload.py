@@ -2,6 +2,7 @@
 
 Keys come from a fixed seed, so that every run parses the same bytes. They protect nothing.
 """
+
 import base64
 import dataclasses
 import hashlib
@@ -81,65 +82,109 @@ class Issuer:
 
 
 def document() -> dict[str, Any]:
-    item = {"type": "object", "required": ["sku", "count"], "additionalProperties": False,
-            "properties": {"sku": {"type": "string", "pattern": "^[A-Z]{2}-[0-9]+$"},
-                           "count": {"type": "integer", "minimum": 1}, "price": {"type": "number"}}}
-    order = {"type": "object", "required": ["items"],
-             "properties": {"email": {"type": "string", "format": "email"}, "delivery": {"enum": ["post", "pickup"]},
-                            "items": {"type": "array", "maxItems": 50, "items": item}}}
+    item = {
+        "type": "object",
+        "required": ["sku", "count"],
+        "additionalProperties": False,
+        "properties": {
+            "sku": {"type": "string", "pattern": "^[A-Z]{2}-[0-9]+$"},
+            "count": {"type": "integer", "minimum": 1},
+            "price": {"type": "number"},
+        },
+    }
+    order = {
+        "type": "object",
+        "required": ["items"],
+        "properties": {
+            "email": {"type": "string", "format": "email"},
+            "delivery": {"enum": ["post", "pickup"]},
+            "items": {"type": "array", "maxItems": 50, "items": item},
+        },
+    }
     identifier = {"name": "id", "in": "path", "required": True, "schema": {"type": "string"}}
     page = {"name": "page", "in": "query", "schema": {"type": "integer", "minimum": 1}}
     responses = {"responses": {"200": {"description": "the result"}}}
-    return {"openapi": "3.0.3", "info": {"title": "Shop", "version": "v2"}, "paths": {
-        "/api/orders": {
-            "get": {"operationId": "listOrders", "parameters": [page]} | responses,
-            "post": {"operationId": "order", "requestBody": {"content": {"application/json": {"schema": order}}}}
-            | responses},
-        "/api/orders/{id}": {"get": {"operationId": "getOrder", "parameters": [identifier]} | responses},
-        "/api/stock/{id}/level": {"get": {"operationId": "stock", "parameters": [identifier]} | responses}}}
+    return {
+        "openapi": "3.0.3",
+        "info": {"title": "Shop", "version": "v2"},
+        "paths": {
+            "/api/orders": {
+                "get": {"operationId": "listOrders", "parameters": [page]} | responses,
+                "post": {"operationId": "order", "requestBody": {"content": {"application/json": {"schema": order}}}}
+                | responses,
+            },
+            "/api/orders/{id}": {"get": {"operationId": "getOrder", "parameters": [identifier]} | responses},
+            "/api/stock/{id}/level": {"get": {"operationId": "stock", "parameters": [identifier]} | responses},
+        },
+    }
 
 
 def stage(issuer: Issuer, backend_ports: list[int]) -> dict[str, Any]:
     orders, web = ([{"url": f"http://127.0.0.1:{port}"}] for port in backend_ports)
     validated = {"validation": {"requests": "enforce"}}
-    generous = {"count": 10 ** 9, "unitTime": 1, "timeUnit": "min"}
+    generous = {"count": 10**9, "unitTime": 1, "timeUnit": "min"}
     return {
         "version": 10,
         "api": {
-            "basePath": "/shop", "security": ["customers"], "errors": "problem", "rateLimits": ["all"],
+            "basePath": "/shop",
+            "security": ["customers"],
+            "errors": "problem",
+            "rateLimits": ["all"],
             "backends": orders,
             "operations": [
                 {"match": "getOrder", "scopes": ["orders:read"]},
                 {"match": "listOrders", "scopes": ["orders:read"]} | validated,
                 {"match": "order", "scopes": ["orders:write"]} | validated,
-                {"match": "stock", "security": ["partners"], "rateLimits": ["each"]}],
+                {"match": "stock", "security": ["partners"], "rateLimits": ["each"]},
+            ],
             "routes": [
                 {"path": "/web/*", "open": True, "backends": web, "preserveHost": True},
                 {"path": "/search/*", "open": True, "backends": web, "rateLimits": ["few"]},
-                {"path": "/account/*", "security": ["login"], "backends": web, "backendPath": "/v1/account/*",
-                 "headers": {"request": {"fromClaims": {"X-User": "sub"}}}}]},
+                {
+                    "path": "/account/*",
+                    "security": ["login"],
+                    "backends": web,
+                    "backendPath": "/v1/account/*",
+                    "headers": {"request": {"fromClaims": {"X-User": "sub"}}},
+                },
+            ],
+        },
         "policies": {
-            "resourcePolicies": [{"all": generous}, {"each": generous | {"per": {"claim": "sub"}}},
-                                 {"few": generous | {"count": 1, "timeUnit": "hour"}}],
-            "applicationPolicies": [{"plan": generous}], "subscriptionPolicies": [{"Default": generous}, {"Unauthenticated": generous}]},
+            "resourcePolicies": [
+                {"all": generous},
+                {"each": generous | {"per": {"claim": "sub"}}},
+                {"few": generous | {"count": 1, "timeUnit": "hour"}},
+            ],
+            "applicationPolicies": [{"plan": generous}],
+            "subscriptionPolicies": [{"Default": generous}, {"Unauthenticated": generous}],
+        },
         "securities": [
-            {"name": "customers", "type": "jwt",
-             "issuers": [{"issuer": ISSUER, "audience": "shop", "keys": [{"pem": issuer.public_key()}]}]},
+            {
+                "name": "customers",
+                "type": "jwt",
+                "issuers": [{"issuer": ISSUER, "audience": "shop", "keys": [{"pem": issuer.public_key()}]}],
+            },
             {"name": "login", "type": "jwt", "issuers": [{"audience": "shop", "sharedKey": "shop/key"}]},
-            {"name": "partners", "type": "apikey", "consumers": True}]}
+            {"name": "partners", "type": "apikey", "consumers": True},
+        ],
+    }
 
 
 def credentials() -> dict[str, Any]:
     """Returns the files of the Securities by their names."""
     key = base64.b64encode(SHARED_KEY.encode()).decode()
     consumers = [{"name": k[-9:], "keySha256": [hashlib.sha256(k.encode()).hexdigest()]} for k in API_KEYS]
-    return {"login": {"type": "jwt", "entries": [{"sharedKey": "shop/key", "key": key}]},
-            "partners": {"type": "apikey", "entries": [], "consumers": consumers}}
+    return {
+        "login": {"type": "jwt", "entries": [{"sharedKey": "shop/key", "key": key}]},
+        "partners": {"type": "apikey", "entries": [], "consumers": consumers},
+    }
 
 
 def order_body(chance: random.Random, count: int) -> bytes:
-    items = [{"sku": f"AB-{chance.randrange(10 ** 5)}", "count": count, "price": chance.randrange(9999) / 100}
-             for _ in range(chance.randint(1, 4))]
+    items = [
+        {"sku": f"AB-{chance.randrange(10**5)}", "count": count, "price": chance.randrange(9999) / 100}
+        for _ in range(chance.randint(1, 4))
+    ]
     return json.dumps({"email": "ann@shop.example", "delivery": "post", "items": items}).encode()
 
 
@@ -149,7 +194,7 @@ def calls(issuer: Issuer, chance: random.Random, n: int) -> Iterator[Call]:
     visitor, as_json = issuer.customer(99, "profile"), {"Content-Type": "application/json"}
     yield Call("/shop/search/tea", BROWSER)
     for _ in range(n):
-        number, customer = chance.randrange(10 ** 6), chance.choice(customers)
+        number, customer = chance.randrange(10**6), chance.choice(customers)
         login = issuer.sign("HS256", {"sub": f"user-{number % 200}"})
         weighted = [
             (40, Call(f"/shop/api/orders/{number}", customer)),
@@ -162,5 +207,6 @@ def calls(issuer: Issuer, chance: random.Random, n: int) -> Iterator[Call]:
             (1, Call("/shop/api/orders/1", CLIENT | visitor, 403)),
             (1, Call("/shop/wp-login.php", BROWSER, 404)),
             (1, Call("/shop/search/tea", BROWSER, 429)),
-            (1, Call("/shop/api/orders", customer | as_json, 400, "POST", order_body(chance, 0)))]
+            (1, Call("/shop/api/orders", customer | as_json, 400, "POST", order_body(chance, 0))),
+        ]
         yield chance.choices([call for _, call in weighted], [weight for weight, _ in weighted])[0]
