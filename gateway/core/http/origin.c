@@ -49,6 +49,20 @@ bool origin_parse_authority(struct span authority, struct origin *ret)
 	return port_parse(span_from(rest, 1), &ret->port);
 }
 
+struct span origin_find_port(struct span authority)
+{
+	size_t start = authority.n;
+	uint16_t port;
+
+	while (start > 0 && authority.at[start - 1] >= '0' && authority.at[start - 1] <= '9')
+		start--;
+	const struct span digits = span_from(authority, start);
+
+	if (start == 0 || authority.at[start - 1] != ':' || !port_parse(digits, &port))
+		return span_of("");
+	return digits;
+}
+
 bool origin_parse(struct span url, struct origin *ret, struct span *ret_rest)
 {
 	const struct span scheme = prefix_of(url, "+-.");

@@ -18,6 +18,9 @@ struct origin {
 /* Parses "host[:port]". Returns false if it is malformed or contains a user name. */
 bool origin_parse_authority(struct span authority, struct origin *ret);
 
+/* Returns the port of "host[:port]", or "" if it has no valid one. The host is not checked. */
+struct span origin_find_port(struct span authority);
+
 /* Parses "[scheme:]//host[:port]" at the start of a URL. *ret_rest is its path, query and fragment.
  * Returns false if the URL has no valid authority. */
 bool origin_parse(struct span url, struct origin *ret, struct span *ret_rest);

@@ -118,33 +118,48 @@ static bool header_rules_add(ngx_list_t *list, const struct ctx *ctx)
 /* Returns the port that the caller has used: that of Host, or else the scheme's default. */
 static struct span caller_port(const struct ctx *ctx)
 {
-	const ngx_table_elt_t *host = ctx->request->headers_in.host;
-	struct origin origin;
+	const ngx_table_elt_t *h = ctx->request->headers_in.host;
+	const struct span port = origin_find_port(h ? span_of_ngx(&h->value) : span_of(""));
 
-	if (host && origin_parse_authority(span_of_ngx(&host->value), &origin) && origin.port > 0)
-		return span_from(span_of_ngx(&host->value), origin.host.n + 1);
-	return span_of(ctx->is_https ? "443" : "80");
+	return port.n > 0 ? port : span_of(ctx->is_https ? "443" : "80");
 }
 
-static bool header_add_unless_removed(const struct ctx *ctx, const char *name, struct span value)
+/* Adds a copy of `header` with that value, unless a rule removes it. header_push would derive the
+ * name's hash and lower case anew, which takes 1.5 % of a call's instructions. */
+static bool route_header_add(const struct ctx *ctx, ngx_table_elt_t *header, struct span value)
 {
 	const struct header_rules *rules = ctx->verdict.operation->traffic->request_headers;
+	ngx_table_elt_t *h;
 
-	return (rules && header_rules_replace(rules, span_of(name))) ||
-	       header_push(&ctx->request->headers_in.headers, name, value);
+	if (rules && header_rules_replace(rules, span_of_ngx(&header->key)))
+		return true;
+	h = ngx_list_push(&ctx->request->headers_in.headers);
+	if (!h)
+		return false;
+	if (header->hash == 0)
+		header->hash = ngx_hash_key(header->lowcase_key, header->key.len);
+	*h = *header;
+	h->value = span_to_ngx(value);
+	return true;
 }
 
 /* Adds the headers that web applications expect from a reverse proxy. Only routes get them. */
 static bool route_headers_add(const struct ctx *ctx)
 {
+	static u_char lower_address[] = "x-real-ip", lower_port[] = "x-forwarded-port";
+	static ngx_table_elt_t address = { .key = ngx_string("X-Real-IP"),
+		.lowcase_key = lower_address };
+	static ngx_table_elt_t port = { .key = ngx_string("X-Forwarded-Port"),
+		.lowcase_key = lower_port };
 	const struct verdict *v = &ctx->verdict;
 
 	if (!v->operation || !v->operation->route)
 		return true;
-	return header_add_unless_removed(ctx, "X-Real-IP", ctx->client) &&
-	       header_add_unless_removed(ctx, "X-Forwarded-Port", caller_port(ctx)) &&
-	       header_add(&ctx->request->headers_in.headers, "X-HTTP-Method-Override",
-		       span_of(v->method_override));
+	if (v->method_override && !header_push(&ctx->request->headers_in.headers,
+					  "X-HTTP-Method-Override", span_of(v->method_override)))
+		return false;
+	return route_header_add(ctx, &address, ctx->client) &&
+	       route_header_add(ctx, &port, caller_port(ctx));
 }
 
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
