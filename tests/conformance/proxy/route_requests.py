@@ -156,7 +156,7 @@ def an_override_never_skips_a_setting_of_its_method(world, _):
     edit(ALL, items | {"methods": ["DELETE"]}, items | {"methods": ["POST"], "open": True},
          *({"path": "/twin/*", "methods": [method], "open": True} for method in ("POST", "DELETE")),
          {"path": "/by/{name}/*", "open": True, "backendPath": "/{name}/*"})
-    for path in "/items/7", "/ITEMS/7", "/items.json", "/items%2F7", "/by/items/7", "/twin/7":
+    for path in "/items/7", "/ITEMS/7", "/items.json", "/items%2F7", "/items;a/7", "/by/items/7", "/twin/7":
         assert (overridden(gateway, path), overridden(gateway, path, "DELETE")) == ([], 400), path
     assert overridden(gateway, "/by/others/7", "DELETE") == ["DELETE"]
     edit(ALL, apiPolicies=[{"name": "company", "openOperations": ["POST /*", "PUT /*"]}])
