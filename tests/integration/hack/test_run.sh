@@ -230,7 +230,7 @@ test_a_failed_preparation_ends_a_part_but_a_failed_stage_does_not() {
 test_the_manual_and_the_tests_name_only_parts_of_the_table() {
 	cd "$TREE"
 	tests/run.sh --parts | sort >"$TMP/parts"
-	same "$(<"$TMP/parts")" "$(sed -n '/^| Part |/,/^$/ s/^| `\([^`]*\)`.*/\1/p' HACKING.md | sort)"
+	same "$(<"$TMP/parts")" "$(sed -n '/^| Part |/,/^$/ s/^| `\([^`]*\)`.*/\1/p' tests/README.md | sort)"
 	same '' "$(git grep -ohP ' full \(\K[a-z0-9-]+(?=\): )' tests ':!tests/tests.mk' | sort -u | comm -23 - "$TMP/parts")"
 }
 
