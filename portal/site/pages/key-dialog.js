@@ -1,55 +1,136 @@
 // The dialog in which a key is created, and is then shown once with a command that uses it.
-import {form} from './action.js'
-import {abbreviate, codeCard} from './code.js'
-import {choiceCard, copyButton, dialog, el, facts, show, soft} from './dom.js'
-import {firstCall, keyPlace, tokenCommand} from './reference/commands.js'
-import {operationName} from './words.js'
+import { form } from './action.js';
+import { abbreviate, codeCard } from './code.js';
+import { choiceCard, copyButton, dialog, el, facts, show, soft } from './dom.js';
+import { firstCall, keyPlace, tokenCommand } from './reference/commands.js';
+import { operationName } from './words.js';
 
 const KINDS = {
 	apiKey: ['API key', 'Your program sends it with each call. This is the quickest way to start.'],
-	secret: ['Client secret', 'Your program exchanges it for short-lived access tokens, which can have scopes.'],
-}
+	secret: [
+		'Client secret',
+		'Your program exchanges it for short-lived access tokens, which can have scopes.',
+	],
+};
 
-const copyable = value => el('span', {class: 'copyable'}, abbreviate(el('code', {}, value), [value]), copyButton(() => value))
+const copyable = (value) =>
+	el(
+		'span',
+		{ class: 'copyable' },
+		abbreviate(el('code', {}, value), [value]),
+		copyButton(() => value),
+	);
 
 // Returns {view, read()} for the choice among kinds of keys. A single kind needs no view.
 export function kindField(kinds, chosen = kinds[0]) {
-	const view = el('fieldset', {class: 'choices pair', hidden: kinds.length < 2}, el('legend', {}, 'Kind of key'),
-		kinds.map(kind => choiceCard({name: 'kind', value: kind, checked: kind === chosen}, el('strong', {}, KINDS[kind][0]), el('span', {class: 'soft'}, KINDS[kind][1]))))
-	return {view, read: () => view.querySelector(':checked').value}
+	const view = el(
+		'fieldset',
+		{ class: 'choices pair', hidden: kinds.length < 2 },
+		el('legend', {}, 'Kind of key'),
+		kinds.map((kind) =>
+			choiceCard(
+				{ name: 'kind', value: kind, checked: kind === chosen },
+				el('strong', {}, KINDS[kind][0]),
+				el('span', { class: 'soft' }, KINDS[kind][1]),
+			),
+		),
+	);
+	return { view, read: () => view.querySelector(':checked').value };
 }
 
 // Shows a result of firstCall for that key.
-export function commandView({operation, command, remarks, advice}, {apiKey, clientId}) {
-	const introduction = operation && el('p', {}, 'Paste this into a terminal. It ',
-		clientId && 'gets an access token and ', 'calls ', operationName(operation), '. ',
-		remarks.join(' '))
-	return [el('h3', {}, 'Make your first call'), introduction, advice,
-		command && codeCard('Command', command, [apiKey])]
+export function commandView({ operation, command, remarks, advice }, { apiKey, clientId }) {
+	const introduction =
+		operation &&
+		el(
+			'p',
+			{},
+			'Paste this into a terminal. It ',
+			clientId && 'gets an access token and ',
+			'calls ',
+			operationName(operation),
+			'. ',
+			remarks.join(' '),
+		);
+	return [
+		el('h3', {}, 'Make your first call'),
+		introduction,
+		advice,
+		command && codeCard('Command', command, [apiKey]),
+	];
 }
 
 // Returns the only view that there will be of a result of createKey.
 // context is that of an API which accepts the key, if there is one. The command calls the preferred operation if that is harmless.
 export function newKeyView(key, tokenService, context, preferred) {
-	const call = context && firstCall(context, key, preferred)
-	const place = call?.operation?.enforced.apiKey ?? context?.api.operations.find(operation => operation.apiKey)?.apiKey
-	return {call, content: [el('h2', {}, key.apiKey ? 'Your API key' : 'Your client secret'),
-		el('p', {}, el('strong', {}, `Copy the ${key.apiKey ? 'API key' : 'secret'} now: it is not shown again.`), key.days > 0 && ` It expires in ${key.days} days.`),
-		key.apiKey ? facts(['API key', copyable(key.apiKey)], ['Send it in', place && keyPlace(place)])
-			: facts(['Client ID', copyable(key.clientId)], ['Client secret', copyable(key.secret)],
-				['Send the token in', context && ['the header ', el('code', {}, `${context.api.authHeader}: Bearer …`)]]),
-		call ? commandView(call, key) : !key.apiKey && [soft('Your program exchanges both for an access token:'), codeCard('Command', tokenCommand(tokenService, [], key))]]}
+	const call = context && firstCall(context, key, preferred);
+	const place =
+		call?.operation?.enforced.apiKey ??
+		context?.api.operations.find((operation) => operation.apiKey)?.apiKey;
+	return {
+		call,
+		content: [
+			el('h2', {}, key.apiKey ? 'Your API key' : 'Your client secret'),
+			el(
+				'p',
+				{},
+				el(
+					'strong',
+					{},
+					`Copy the ${key.apiKey ? 'API key' : 'secret'} now: it is not shown again.`,
+				),
+				key.days > 0 && ` It expires in ${key.days} days.`,
+			),
+			key.apiKey
+				? facts(['API key', copyable(key.apiKey)], ['Send it in', place && keyPlace(place)])
+				: facts(
+						['Client ID', copyable(key.clientId)],
+						['Client secret', copyable(key.secret)],
+						[
+							'Send the token in',
+							context && [
+								'the header ',
+								el('code', {}, `${context.api.authHeader}: Bearer …`),
+							],
+						],
+					),
+			call
+				? commandView(call, key)
+				: !key.apiKey && [
+						soft('Your program exchanges both for an access token:'),
+						codeCard('Command', tokenCommand(tokenService, [], key)),
+					],
+		],
+	};
 }
 
 // Shows a form. act() returns {content, buttons}, which replaces the form. A click beside the dialog does not close it, because the key would be lost.
 export function keyDialog(verb, heading, fields, act) {
-	const close = (text, style) => el('button', {type: 'button', class: style, onclick: () => element.close()}, text)
-	const body = el('div', {})
-	function showResult({content, buttons}) {
-		show(body, el('div', {class: 'confirmation', tabindex: -1}, content, el('div', {class: 'buttons'}, buttons, close('Done', 'main'))))
-		body.firstChild.focus()
+	const close = (text, style) =>
+		el('button', { type: 'button', class: style, onclick: () => element.close() }, text);
+	const body = el('div', {});
+	function showResult({ content, buttons }) {
+		show(
+			body,
+			el(
+				'div',
+				{ class: 'confirmation', tabindex: -1 },
+				content,
+				el('div', { class: 'buttons' }, buttons, close('Done', 'main')),
+			),
+		);
+		body.firstChild.focus();
 	}
-	show(body, form([el('h2', {}, heading), fields], verb, async () => showResult(await act(showResult)), 'confirmation', close('Cancel')))
-	const element = dialog(verb, {class: 'key', onmousedown: null}, body)
-	return element
+	show(
+		body,
+		form(
+			[el('h2', {}, heading), fields],
+			verb,
+			async () => showResult(await act(showResult)),
+			'confirmation',
+			close('Cancel'),
+		),
+	);
+	const element = dialog(verb, { class: 'key', onmousedown: null }, body);
+	return element;
 }

@@ -1,61 +1,77 @@
 // Requests to the portal's own interface.
-import {parseJson} from './json.js'
+import { parseJson } from './json.js';
 
 export class Refusal extends Error {
 	constructor(status, text) {
-		super(text)
-		this.status = status
+		super(text);
+		this.status = status;
 	}
 }
 
 export async function ask(method, path, body, signal, parse = JSON.parse) {
-	const headers = {Accept: 'application/json', 'X-Requested-With': 'devportal'}
-	const isJson = body !== undefined && !(body instanceof FormData)
-	if (isJson) headers['Content-Type'] = 'application/json'
-	const response = await fetch(path, {method, headers, signal, body: isJson ? JSON.stringify(body) : body}).catch(error => {
-		throw error.name === 'AbortError' ? error : new Refusal(0, 'The portal cannot be reached. Check your connection and try again.')
-	})
-	const text = await response.text()
-	let value = null
+	const headers = { Accept: 'application/json', 'X-Requested-With': 'devportal' };
+	const isJson = body !== undefined && !(body instanceof FormData);
+	if (isJson) headers['Content-Type'] = 'application/json';
+	const response = await fetch(path, {
+		method,
+		headers,
+		signal,
+		body: isJson ? JSON.stringify(body) : body,
+	}).catch((error) => {
+		throw error.name === 'AbortError'
+			? error
+			: new Refusal(0, 'The portal cannot be reached. Check your connection and try again.');
+	});
+	const text = await response.text();
+	let value = null;
 	try {
-		value = text ? parse(text) : null
+		value = text ? parse(text) : null;
 	} catch {
-		value = null // a page of a proxy in between
+		value = null; // a page of a proxy in between
 	}
-	if (!response.ok) throw new Refusal(response.status, value?.description || value?.message || `The portal answered ${response.status}. Try again.`)
-	return value
+	if (!response.ok)
+		throw new Refusal(
+			response.status,
+			value?.description ||
+				value?.message ||
+				`The portal answered ${response.status}. Try again.`,
+		);
+	return value;
 }
 
-export const get = (path, signal) => ask('GET', path, undefined, signal)
-export const getDocument = path => ask('GET', path, undefined, undefined, parseJson)
-export const store = path => `/api/am/store/v1${path}`
-export const portal = path => `/api/portal/v1${path}`
-export const publisher = path => `/api/am/publisher/v1${path}`
+export const get = (path, signal) => ask('GET', path, undefined, signal);
+export const getDocument = (path) => ask('GET', path, undefined, undefined, parseJson);
+export const store = (path) => `/api/am/store/v1${path}`;
+export const portal = (path) => `/api/portal/v1${path}`;
+export const publisher = (path) => `/api/am/publisher/v1${path}`;
 
 // All pages of a list; the path has a query.
 export async function getAll(path) {
-	const all = []
+	const all = [];
 	for (;;) {
-		const {list, pagination} = await get(`${path}&limit=1000&offset=${all.length}`)
-		all.push(...list)
-		if (!list.length || all.length >= pagination.total) return all
+		const { list, pagination } = await get(`${path}&limit=1000&offset=${all.length}`);
+		all.push(...list);
+		if (!list.length || all.length >= pagination.total) return all;
 	}
 }
 
-let known // a promise: {user, role, groups, namespaces}, or null
+let known; // a promise: {user, role, groups, namespaces}, or null
 
 export function person() {
-	known ??= get('/auth/me').catch(trouble => {
-		if (trouble.status === 401) return null
-		known = undefined
-		throw trouble
-	})
-	return known
+	known ??= get('/auth/me').catch((trouble) => {
+		if (trouble.status === 401) return null;
+		known = undefined;
+		throw trouble;
+	});
+	return known;
 }
 
-let options
+let options;
 
-export const offersRegistration = async () => (await (options ??= get('/auth/options').catch(() => ({})))).registration === true
-export const isGlobalPublisher = who => ['publisher', 'admin'].includes(who?.role)
-export const isPublisher = () => person().then(who => isGlobalPublisher(who) || Boolean(who?.namespaces))
-export const signInLink = (way = 'login') => `/auth/${way}?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`
+export const offersRegistration = async () =>
+	(await (options ??= get('/auth/options').catch(() => ({})))).registration === true;
+export const isGlobalPublisher = (who) => ['publisher', 'admin'].includes(who?.role);
+export const isPublisher = () =>
+	person().then((who) => isGlobalPublisher(who) || Boolean(who?.namespaces));
+export const signInLink = (way = 'login') =>
+	`/auth/${way}?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`;

@@ -1,71 +1,189 @@
 // The subscribers of an API, as its publisher sees and changes them.
-import {button, confirmation} from './action.js'
-import {el, soft, table} from './dom.js'
-import {subscriptionEffects} from './effects.js'
-import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} from './plans.js'
-import {quotaWarning} from './quota.js'
-import {ask, get, isGlobalPublisher, portal, publisher} from './server.js'
-import {mailLink, ownerText} from './team.js'
-import {subscriptionMark} from './words.js'
+import { button, confirmation } from './action.js';
+import { el, soft, table } from './dom.js';
+import { subscriptionEffects } from './effects.js';
+import { choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField } from './plans.js';
+import { quotaWarning } from './quota.js';
+import { ask, get, isGlobalPublisher, portal, publisher } from './server.js';
+import { mailLink, ownerText } from './team.js';
+import { subscriptionMark } from './words.js';
 
-export const callerName = row => row.name ? `${row.name} (${ownerText(row.owner)})` : row.application === 'others' ? 'Callers without a key of this portal' : 'A deleted application'
+export const callerName = (row) =>
+	row.name
+		? `${row.name} (${ownerText(row.owner)})`
+		: row.application === 'others'
+			? 'Callers without a key of this portal'
+			: 'A deleted application';
 // Only administrators may open the applications of others, so anybody else gets no id and no link.
-export const applicationLink = (name, id) => id ? el('a', {href: `/devportal/applications/${id}`}, name) : name
-export const ownerCell = ({owner, contact}) => [el('div', {}, ownerText(owner)), mailLink(contact)]
+export const applicationLink = (name, id) =>
+	id ? el('a', { href: `/devportal/applications/${id}` }, name) : name;
+export const ownerCell = ({ owner, contact }) => [
+	el('div', {}, ownerText(owner)),
+	mailLink(contact),
+];
 
-const post = (action, query) => ask('POST', publisher(`/subscriptions/${action}?${new URLSearchParams(query)}`), {}).then(() => dispatchEvent(new Event('decision')))
-const move = (id, plan, reason = '') => post('change-business-plan', {subscriptionId: id, throttlingPolicy: plan, reason})
+const post = (action, query) =>
+	ask('POST', publisher(`/subscriptions/${action}?${new URLSearchParams(query)}`), {}).then(() =>
+		dispatchEvent(new Event('decision')),
+	);
+const move = (id, plan, reason = '') =>
+	post('change-business-plan', { subscriptionId: id, throttlingPolicy: plan, reason });
 
-export const reasonView = reason => reason && el('div', {class: 'lines reason'}, reason)
+export const reasonView = (reason) => reason && el('div', { class: 'lines reason' }, reason);
 
 function declineButton(question, act) {
 	return button('Decline', () => {
-		const reason = reasonField('Reason, which the subscriber reads')
-		return confirmation('Decline', [el('h2', {}, question), reason.view], () => act(reason.read()))
-	})
+		const reason = reasonField('Reason, which the subscriber reads');
+		return confirmation('Decline', [el('h2', {}, question), reason.view], () =>
+			act(reason.read()),
+		);
+	});
 }
 
-const blockEffect = who => isGlobalPublisher(who)
-	? 'All its access tokens, and its API keys that cover this API, are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
-	: 'This API refuses its tokens and API keys within 5 seconds, until you unblock it. They keep working at other APIs.'
+const blockEffect = (who) =>
+	isGlobalPublisher(who)
+		? 'All its access tokens, and its API keys that cover this API, are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
+		: 'This API refuses its tokens and API keys within 5 seconds, until you unblock it. They keep working at other APIs.';
 
-const blockButton = (verb, question, id, act) => button(verb, async () => {
-	const {keys} = await get(portal(`/subscriber-keys?${new URLSearchParams({subscriptionId: id})}`))
-	return confirmation(verb, [el('p', {}, question), subscriptionEffects(keys, id)], act, 'danger')
-}, {style: 'danger'})
+const blockButton = (verb, question, id, act) =>
+	button(
+		verb,
+		async () => {
+			const { keys } = await get(
+				portal(`/subscriber-keys?${new URLSearchParams({ subscriptionId: id })}`),
+			);
+			return confirmation(
+				verb,
+				[el('p', {}, question), subscriptionEffects(keys, id)],
+				act,
+				'danger',
+			);
+		},
+		{ style: 'danger' },
+	);
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
-export function decisions(plans, {id, name, owner, status, policy, requestedPolicy, keepsCredentials}, again, who) {
-	const decide = what => (reason = '') => post(`${what}-subscription`, {subscriptionId: id, reason}).then(again)
+export function decisions(
+	plans,
+	{ id, name, owner, status, policy, requestedPolicy, keepsCredentials },
+	again,
+	who,
+) {
+	const decide =
+		(what) =>
+		(reason = '') =>
+			post(`${what}-subscription`, { subscriptionId: id, reason }).then(again);
 	if (requestedPolicy) {
-		return [button('Approve', () => move(id, requestedPolicy).then(again)), declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, reason => move(id, policy, reason).then(again))]
+		return [
+			button('Approve', () => move(id, requestedPolicy).then(again)),
+			declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, (reason) =>
+				move(id, policy, reason).then(again),
+			),
+		];
 	}
-	if (status === 'UNBLOCKED') return blockButton('Block', `Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`, id, decide('block'))
-	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), declineButton(`Decline the subscription of ${name}?`, decide('block'))]
-	return [button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock')),
-		keepsCredentials && isGlobalPublisher(who) && blockButton('Revoke its keys', blockEffect(who), id, decide('block'))]
+	if (status === 'UNBLOCKED')
+		return blockButton(
+			'Block',
+			`Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`,
+			id,
+			decide('block'),
+		);
+	if (status === 'ON_HOLD')
+		return [
+			button('Approve', decide('unblock')),
+			declineButton(`Decline the subscription of ${name}?`, decide('block')),
+		];
+	return [
+		button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock')),
+		keepsCredentials &&
+			isGlobalPublisher(who) &&
+			blockButton('Revoke its keys', blockEffect(who), id, decide('block')),
+	];
 }
 
-const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan.name !== policy) && button('Change plan', () =>
-	choosePlan({heading: `Plan of ${name}`, verb: 'Change plan', plans, current: policy, warningOf: plan => quotaWarning(plans, policy, plan),
-		text: 'Its keys and tokens get the plan within 5 seconds.'},
-	plan => move(id, plan).then(again)))
+const moveButton = (plans, { id, name, policy }, again) =>
+	plans.some((plan) => plan.name !== policy) &&
+	button('Change plan', () =>
+		choosePlan(
+			{
+				heading: `Plan of ${name}`,
+				verb: 'Change plan',
+				plans,
+				current: policy,
+				warningOf: (plan) => quotaWarning(plans, policy, plan),
+				text: 'Its keys and tokens get the plan within 5 seconds.',
+			},
+			(plan) => move(id, plan).then(again),
+		),
+	);
 
 // From an item of the publisher's list of subscriptions.
-export const subscriberOf = item => ({...item.applicationInfo, id: item.subscriptionId, status: item.subscriptionStatus,
-	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason, keepsCredentials: item.keepsCredentials})
+export const subscriberOf = (item) => ({
+	...item.applicationInfo,
+	id: item.subscriptionId,
+	status: item.subscriptionStatus,
+	policy: item.throttlingPolicy,
+	requestedPolicy: item.requestedThrottlingPolicy,
+	reason: item.reason,
+	keepsCredentials: item.keepsCredentials,
+});
 
-export function subscribersView({plans}, subscribers, again, who) {
-	if (!subscribers.length) return el('p', {class: 'blank'}, 'Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
-	return table('Subscribers', ['Application', 'Owner', 'Plan', 'State', 'Action'], subscribers.map(subscriber =>
-		[applicationLink(subscriber.name, who.role === 'admin' && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], subscriptionMark(subscriber.status),
-			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again, who))]))
+export function subscribersView({ plans }, subscribers, again, who) {
+	if (!subscribers.length)
+		return el(
+			'p',
+			{ class: 'blank' },
+			'Nobody has subscribed yet. People do that with “Get a key” on the page of the API.',
+		);
+	return table(
+		'Subscribers',
+		['Application', 'Owner', 'Plan', 'State', 'Action'],
+		subscribers.map((subscriber) => [
+			applicationLink(subscriber.name, who.role === 'admin' && subscriber.applicationId),
+			ownerCell(subscriber),
+			[
+				planSummary(plans, subscriber.policy, subscriber.requestedPolicy),
+				reasonView(subscriber.reason),
+			],
+			subscriptionMark(subscriber.status),
+			el(
+				'div',
+				{ class: 'actions' },
+				moveButton(plans, subscriber, again),
+				decisions(plans, subscriber, again, who),
+			),
+		]),
+	);
 }
 
-export function plansView({plans}, subscribers) {
-	const where = ['RateLimitings of type subscription that ', el('code', {}, 'spec.portal.plans'), ' of the API names']
-	if (!plans.length) return el('p', {class: 'bad'}, 'Nobody can subscribe: the gateway has none of the ', where, '. The status of the API has the cause.')
-	if (!hasPlans(plans)) return soft('Subscriptions have no limit of their own. Plans are the ', where, '.')
-	return [table('Plans', ['Plan', 'Limit', 'Offered to', 'New subscribers', 'Subscribers'], plans.map(plan =>
-		[plan.title ?? plan.name, planLimit(plan), plan.customers ? 'Customers and staff' : 'Staff', plan.approval ? 'Wait for approval' : 'Start at once', subscribers.filter(({policy}) => policy === plan.name).length])), soft('Plans are the ', where, '.')]
+export function plansView({ plans }, subscribers) {
+	const where = [
+		'RateLimitings of type subscription that ',
+		el('code', {}, 'spec.portal.plans'),
+		' of the API names',
+	];
+	if (!plans.length)
+		return el(
+			'p',
+			{ class: 'bad' },
+			'Nobody can subscribe: the gateway has none of the ',
+			where,
+			'. The status of the API has the cause.',
+		);
+	if (!hasPlans(plans))
+		return soft('Subscriptions have no limit of their own. Plans are the ', where, '.');
+	return [
+		table(
+			'Plans',
+			['Plan', 'Limit', 'Offered to', 'New subscribers', 'Subscribers'],
+			plans.map((plan) => [
+				plan.title ?? plan.name,
+				planLimit(plan),
+				plan.customers ? 'Customers and staff' : 'Staff',
+				plan.approval ? 'Wait for approval' : 'Start at once',
+				subscribers.filter(({ policy }) => policy === plan.name).length,
+			]),
+		),
+		soft('Plans are the ', where, '.'),
+	];
 }

@@ -1,79 +1,168 @@
 // The owner of an application, a person or a group, and its contact address.
-import {confirmation, form} from './action.js'
-import {el, facts, select, show, soft} from './dom.js'
-import {ask, get, portal, store} from './server.js'
+import { confirmation, form } from './action.js';
+import { el, facts, select, show, soft } from './dom.js';
+import { ask, get, portal, store } from './server.js';
 
-const GROUP = 'group:'
+const GROUP = 'group:';
 
-export const groupOf = owner => owner.startsWith(GROUP) ? owner.slice(GROUP.length) : null
-export const ownerText = owner => groupOf(owner) ? `team ${groupOf(owner)}` : owner
-export const mailLink = address => address && el('a', {href: `mailto:${address.split('@').map(encodeURIComponent).join('@')}`}, address)
-export const createApplication = async fields => (await ask('POST', store('/applications'), fields)).applicationId
+export const groupOf = (owner) => (owner.startsWith(GROUP) ? owner.slice(GROUP.length) : null);
+export const ownerText = (owner) => (groupOf(owner) ? `team ${groupOf(owner)}` : owner);
+export const mailLink = (address) =>
+	address &&
+	el('a', { href: `mailto:${address.split('@').map(encodeURIComponent).join('@')}` }, address);
+export const createApplication = async (fields) =>
+	(await ask('POST', store('/applications'), fields)).applicationId;
 
-const teamsOf = who => ['anybody', 'customer'].includes(who.role) ? [] : [...new Set(who.groups)].sort()
-const groupOptions = who => teamsOf(who).map(group => [GROUP + group, `Team ${group}`])
-const contactInput = value => el('input', {type: 'email', value, maxlength: 254, placeholder: 'team@example.com'})
+const teamsOf = (who) =>
+	['anybody', 'customer'].includes(who.role) ? [] : [...new Set(who.groups)].sort();
+const groupOptions = (who) => teamsOf(who).map((group) => [GROUP + group, `Team ${group}`]);
+const contactInput = (value) =>
+	el('input', { type: 'email', value, maxlength: 254, placeholder: 'team@example.com' });
 
 // {labels, read()} for the form of a new application.
 export function ownerFields(who) {
-	const owner = select({}, [['', 'Only me'], ...groupOptions(who)])
-	const contact = contactInput(who.email)
-	return {labels: [teamsOf(who).length > 0 && el('label', {}, 'Owner', owner), el('label', {}, 'Contact (optional)', contact)].filter(Boolean),
-		read: () => ({owner: owner.value, contact: contact.value.trim()})}
+	const owner = select({}, [['', 'Only me'], ...groupOptions(who)]);
+	const contact = contactInput(who.email);
+	return {
+		labels: [
+			teamsOf(who).length > 0 && el('label', {}, 'Owner', owner),
+			el('label', {}, 'Contact (optional)', contact),
+		].filter(Boolean),
+		read: () => ({ owner: owner.value, contact: contact.value.trim() }),
+	};
 }
 
 // Returns whether the owner has signed in or has an application. Throws for an unknown user, because nobody would see the application any more.
 // The REST API accepts any name, so that scripts can prepare for people who have not signed in yet.
 async function ownerIsKnown(owner) {
-	const {customers: [first]} = await get(portal(`/customers?${new URLSearchParams({q: owner, limit: 1})}`))
-	if (first?.owner === owner) return true
-	if (groupOf(owner)) return false
-	const remedy = first?.email?.toLowerCase() === owner.toLowerCase() ? `That is the address of the user “${first.owner}”, so enter this name.` : 'Check the user name, or ask the person to sign in first.'
-	throw new Error(`Nobody has signed in as “${owner}”. ${remedy}`)
+	const {
+		customers: [first],
+	} = await get(portal(`/customers?${new URLSearchParams({ q: owner, limit: 1 })}`));
+	if (first?.owner === owner) return true;
+	if (groupOf(owner)) return false;
+	const remedy =
+		first?.email?.toLowerCase() === owner.toLowerCase()
+			? `That is the address of the user “${first.owner}”, so enter this name.`
+			: 'Check the user name, or ask the person to sign in first.';
+	throw new Error(`Nobody has signed in as “${owner}”. ${remedy}`);
 }
 
 // Returns {view, keeps()}. Whoever knows a key can use it after a transfer, so the keys of a suspended owner are revoked unless the user objects.
-function credentialsField({owner, suspensionReason}) {
-	const revocation = el('input', {type: 'checkbox', checked: Boolean(suspensionReason), onchange: showEffect})
-	const effect = el('p', {'aria-live': 'polite'})
+function credentialsField({ owner, suspensionReason }) {
+	const revocation = el('input', {
+		type: 'checkbox',
+		checked: Boolean(suspensionReason),
+		onchange: showEffect,
+	});
+	const effect = el('p', { 'aria-live': 'polite' });
 	function showEffect() {
-		effect.className = suspensionReason && !revocation.checked ? 'bad' : ''
-		if (revocation.checked) show(effect, 'Its keys, secrets and tokens are revoked within 5 seconds. Its subscriptions stay, and the new owner must create new keys.')
-		else show(effect, suspensionReason ? `Its keys work again within 5 seconds, also for ${ownerText(owner)}, who is suspended.` : 'Its keys stay valid, also for anybody who already knows them.')
+		effect.className = suspensionReason && !revocation.checked ? 'bad' : '';
+		if (revocation.checked)
+			show(
+				effect,
+				'Its keys, secrets and tokens are revoked within 5 seconds. Its subscriptions stay, and the new owner must create new keys.',
+			);
+		else
+			show(
+				effect,
+				suspensionReason
+					? `Its keys work again within 5 seconds, also for ${ownerText(owner)}, who is suspended.`
+					: 'Its keys stay valid, also for anybody who already knows them.',
+			);
 	}
-	showEffect()
-	return {keeps: () => !revocation.checked,
-		view: el('div', {class: 'panel'}, el('label', {class: 'check'}, revocation, `Revoke its keys${suspensionReason ? `, because ${ownerText(owner)} is suspended` : ''}`), effect)}
+	showEffect();
+	return {
+		keeps: () => !revocation.checked,
+		view: el(
+			'div',
+			{ class: 'panel' },
+			el(
+				'label',
+				{ class: 'check' },
+				revocation,
+				`Revoke its keys${suspensionReason ? `, because ${ownerText(owner)} is suspended` : ''}`,
+			),
+			effect,
+		),
+	};
 }
 
 // Administrators may name any group, and any user whom the portal knows.
-export function transferForm({id, name, owner: present}, who, again) {
-	const isAdmin = who.role === 'admin'
-	if (!isAdmin && (groupOf(present) || !teamsOf(who).length)) return null
-	const input = isAdmin ? el('input', {required: true, placeholder: 'ann, or group:payments'}) : select({}, groupOptions(who))
-	return form(el('label', {}, 'New owner', input), 'Transfer', async () => {
-		const owner = input.value.trim()
-		const isKnown = teamsOf(who).includes(groupOf(owner)) || await ownerIsKnown(owner)
-		const credentials = credentialsField(await get(portal(`/applications/${id}`))) // the owner may have been suspended since the page was loaded
-		return confirmation('Transfer', [
-			el('h2', {}, `Give ${name} to ${ownerText(owner)}?`),
-			!isKnown && el('p', {class: 'bad'}, 'This team has no application yet. Check its name, because only its members and administrators will see the application.'),
-			el('p', {}, 'The new owner can read its usage, replace its keys and delete it. Only an administrator can undo this.'),
-			credentials.view,
-			groupOf(owner) && el('p', {}, 'New tokens get a scope that needs a group only if it is this group.'),
-			el('p', {}, 'Check its contact afterwards: the portal replaces only the verified address of an owner who loses access.'),
-		], () => ask('POST', `/api/am/admin/v0.16/applications/${id}/change-owner?${new URLSearchParams({owner, keepCredentials: credentials.keeps()})}`).then(again), 'danger')
-	}, 'row')
+export function transferForm({ id, name, owner: present }, who, again) {
+	const isAdmin = who.role === 'admin';
+	if (!isAdmin && (groupOf(present) || !teamsOf(who).length)) return null;
+	const input = isAdmin
+		? el('input', { required: true, placeholder: 'ann, or group:payments' })
+		: select({}, groupOptions(who));
+	return form(
+		el('label', {}, 'New owner', input),
+		'Transfer',
+		async () => {
+			const owner = input.value.trim();
+			const isKnown = teamsOf(who).includes(groupOf(owner)) || (await ownerIsKnown(owner));
+			const credentials = credentialsField(await get(portal(`/applications/${id}`))); // the owner may have been suspended since the page was loaded
+			return confirmation(
+				'Transfer',
+				[
+					el('h2', {}, `Give ${name} to ${ownerText(owner)}?`),
+					!isKnown &&
+						el(
+							'p',
+							{ class: 'bad' },
+							'This team has no application yet. Check its name, because only its members and administrators will see the application.',
+						),
+					el(
+						'p',
+						{},
+						'The new owner can read its usage, replace its keys and delete it. Only an administrator can undo this.',
+					),
+					credentials.view,
+					groupOf(owner) &&
+						el(
+							'p',
+							{},
+							'New tokens get a scope that needs a group only if it is this group.',
+						),
+					el(
+						'p',
+						{},
+						'Check its contact afterwards: the portal replaces only the verified address of an owner who loses access.',
+					),
+				],
+				() =>
+					ask(
+						'POST',
+						`/api/am/admin/v0.16/applications/${id}/change-owner?${new URLSearchParams({ owner, keepCredentials: credentials.keeps() })}`,
+					).then(again),
+				'danger',
+			);
+		},
+		'row',
+	);
 }
 
-export const ownerView = application =>
-	facts(['Owner', groupOf(application.owner) ? `Team ${groupOf(application.owner)}: all its members share the keys and the usage.` : application.owner])
+export const ownerView = (application) =>
+	facts([
+		'Owner',
+		groupOf(application.owner)
+			? `Team ${groupOf(application.owner)}: all its members share the keys and the usage.`
+			: application.owner,
+	]);
 
-export function contactForm({id, contact}) {
-	const input = contactInput(contact)
-	return [soft('Publishers of its APIs see this address, and can write to it before they deprecate one.'),
-		form(el('label', {}, 'Contact', input), 'Save', async () => {
-			await ask('PUT', store(`/applications/${id}`), {contact: input.value.trim()})
-			return el('p', {}, 'Saved.')
-		}, 'row')]
+export function contactForm({ id, contact }) {
+	const input = contactInput(contact);
+	return [
+		soft(
+			'Publishers of its APIs see this address, and can write to it before they deprecate one.',
+		),
+		form(
+			el('label', {}, 'Contact', input),
+			'Save',
+			async () => {
+				await ask('PUT', store(`/applications/${id}`), { contact: input.value.trim() });
+				return el('p', {}, 'Saved.');
+			},
+			'row',
+		),
+	];
 }

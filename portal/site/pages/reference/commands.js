@@ -1,63 +1,103 @@
 // Complete shell commands, which take a new key to a first response.
-import {el} from '../dom.js'
-import {scopesOf} from '../key.js'
-import {credentialApply, isFromPortal, waysOf} from './credentials.js'
-import {detailsOf} from './document.js'
-import {emptyRequest, operationFields} from './inputs.js'
-import {LANGUAGES, shellQuote} from './samples.js'
+import { el } from '../dom.js';
+import { scopesOf } from '../key.js';
+import { credentialApply, isFromPortal, waysOf } from './credentials.js';
+import { detailsOf } from './document.js';
+import { emptyRequest, operationFields } from './inputs.js';
+import { LANGUAGES, shellQuote } from './samples.js';
 
-const MAX_CANDIDATES = 20 // operations whose inputs are built, to find one that needs no editing
+const MAX_CANDIDATES = 20; // operations whose inputs are built, to find one that needs no editing
 
-export const keyPlace = ({name, in: where}) => [where === 'query' ? 'the query parameter ' : 'the header ', el('code', {}, name)]
+export const keyPlace = ({ name, in: where }) => [
+	where === 'query' ? 'the query parameter ' : 'the header ',
+	el('code', {}, name),
+];
 
 // Returns the command that sets TOKEN. With a client, it first sets the variables whose values are known. It uses sed, because jq may not be installed.
 // If the token service refuses, its response is printed.
-export function tokenCommand({url, selfSigned}, scopes, client) {
-	const request = [`curl -sS${selfSigned ? 'k' : ''} ${shellQuote(url)}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
-		scopes.length > 0 && `--data-urlencode ${shellQuote(`scope=${scopes.join(' ')}`)}`].filter(Boolean).join(' \\\n  ')
-	return [client && `export CLIENT_ID=${shellQuote(client.clientId)}`,
+export function tokenCommand({ url, selfSigned }, scopes, client) {
+	const request = [
+		`curl -sS${selfSigned ? 'k' : ''} ${shellQuote(url)}`,
+		'-u "$CLIENT_ID:$CLIENT_SECRET"',
+		'-d grant_type=client_credentials',
+		scopes.length > 0 && `--data-urlencode ${shellQuote(`scope=${scopes.join(' ')}`)}`,
+	]
+		.filter(Boolean)
+		.join(' \\\n  ');
+	return [
+		client && `export CLIENT_ID=${shellQuote(client.clientId)}`,
 		client?.secret && `export CLIENT_SECRET=${shellQuote(client.secret)}`,
-		`export TOKEN=$(${request} |\n  sed -n -e '/"error"/w /dev/stderr' -e 's/.*"access_token": *"\\([^"]*\\)".*/\\1/p')`].filter(Boolean).join('\n')
+		`export TOKEN=$(${request} |\n  sed -n -e '/"error"/w /dev/stderr' -e 's/.*"access_token": *"\\([^"]*\\)".*/\\1/p')`,
+	]
+		.filter(Boolean)
+		.join('\n');
 }
 
 // Returns {operation, request, way, missing}. missing lists the wildcard of a route, and the path parameters that have no example.
 function callOf(context, operation, kind) {
-	const request = emptyRequest(context, operation)
-	const way = waysOf(operation.enforced).find(way => way.includes(kind))
-	for (const each of way) credentialApply(request, context.api, operation.enforced, each)
-	for (const field of operationFields(context, operation, detailsOf(context.root, operation)).fields) field.apply(request)
-	return {operation, request, way, missing: request.path.match(/\{[^}]*\}|\*+$/g) ?? []}
+	const request = emptyRequest(context, operation);
+	const way = waysOf(operation.enforced).find((way) => way.includes(kind));
+	for (const each of way) credentialApply(request, context.api, operation.enforced, each);
+	for (const field of operationFields(context, operation, detailsOf(context.root, operation))
+		.fields)
+		field.apply(request);
+	return { operation, request, way, missing: request.path.match(/\{[^}]*\}|\*+$/g) ?? [] };
 }
 
 // Sorts by the first test, then by the second, and so on. Items that pass come first.
-const sortedBy = (items, ...tests) => items.toSorted((x, y) => tests.reduce((order, test) => order || test(y) - test(x), 0))
+const sortedBy = (items, ...tests) =>
+	items.toSorted((x, y) => tests.reduce((order, test) => order || test(y) - test(x), 0));
 
 // A route has no page and no description, but can be called like an operation.
-const routesOf = ({operations}) => operations.filter(({route}) => route).map(enforced => ({method: enforced.method, path: enforced.path, item: {}, written: {}, enforced: {security: [], ...enforced}}))
+const routesOf = ({ operations }) =>
+	operations
+		.filter(({ route }) => route)
+		.map((enforced) => ({
+			method: enforced.method,
+			path: enforced.path,
+			item: {},
+			written: {},
+			enforced: { security: [], ...enforced },
+		}));
 
 const accepts = (enforced, kind) =>
-	enforced && isFromPortal(enforced, kind) && waysOf(enforced).some(way => way.includes(kind))
+	enforced && isFromPortal(enforced, kind) && waysOf(enforced).some((way) => way.includes(kind));
 
 // Chooses the GET or HEAD that is most likely to succeed without an edit. Other methods may change
 // data, so they are never suggested.
 function bestCall(context, operations, kind, preferred) {
-	const reads = operations.filter(({method}) => ['GET', 'HEAD'].includes(method))
-	const hasBody = ({method}) => method === 'GET'
-	const needsNothingElse = ({enforced}) => !enforced.scopes && !enforced.signIn && !enforced.apiKey?.required
-	const candidates = sortedBy(reads, hasBody, needsNothingElse,
-		operation => operation === preferred, ({path}) => !/[{*]/.test(path))
-	const calls = candidates.slice(0, MAX_CANDIDATES).map(each => callOf(context, each, kind))
-	return sortedBy(calls, call => !call.missing.length)[0]
+	const reads = operations.filter(({ method }) => ['GET', 'HEAD'].includes(method));
+	const hasBody = ({ method }) => method === 'GET';
+	const needsNothingElse = ({ enforced }) =>
+		!enforced.scopes && !enforced.signIn && !enforced.apiKey?.required;
+	const candidates = sortedBy(
+		reads,
+		hasBody,
+		needsNothingElse,
+		(operation) => operation === preferred,
+		({ path }) => !/[{*]/.test(path),
+	);
+	const calls = candidates.slice(0, MAX_CANDIDATES).map((each) => callOf(context, each, kind));
+	return sortedBy(calls, (call) => !call.missing.length)[0];
 }
 
 // Says where the credential belongs, and links to the reference. The link opens another tab,
 // because a dialog shows a new key only once.
-function adviceView({api, base}, {enforced}, kind) {
-	const place = kind === 'apiKey' ? ['key in ', keyPlace(enforced.apiKey)]
-		: ['token in the header ', el('code', {}, `${api.authHeader}: Bearer $TOKEN`)]
-	return el('p', {}, 'Send the ', place, '. ',
+function adviceView({ api, base }, { enforced }, kind) {
+	const place =
+		kind === 'apiKey'
+			? ['key in ', keyPlace(enforced.apiKey)]
+			: ['token in the header ', el('code', {}, `${api.authHeader}: Bearer $TOKEN`)];
+	return el(
+		'p',
+		{},
+		'Send the ',
+		place,
+		'. ',
 		'Every operation that accepts it may change data, so choose one in ',
-		el('a', {href: base, target: '_blank'}, 'the reference'), '.')
+		el('a', { href: base, target: '_blank' }, 'the reference'),
+		'.',
+	);
 }
 
 // Returns {operation, command, remarks}, or null if no operation accepts the key. Without a GET or
@@ -65,19 +105,32 @@ function adviceView({api, base}, {enforced}, kind) {
 // key is a result of createKey. If it lacks its apiKey or secret, the command reads that variable.
 // A token gets all scopes that it may have, so that the other samples work in the same shell.
 export function firstCall(context, key, preferred) {
-	const kind = key.clientId ? 'token' : 'apiKey'
-	const accepting = [...context.outline.operations, ...routesOf(context.api)]
-		.filter(({enforced}) => accepts(enforced, kind))
-	if (!accepting.length) return null
-	const setup = kind === 'token' ? tokenCommand(context.tokenService, scopesOf(context.api), key)
-		: key.apiKey && `export API_KEY=${shellQuote(key.apiKey)}`
-	const call = bestCall(context, accepting, kind, preferred)
-	if (!call) return {command: setup, advice: adviceView(context, accepting[0], kind)}
-	const {operation, request, way, missing} = call
-	const command = [setup, LANGUAGES.curl(request)].filter(Boolean).join('\n')
-	return {operation, command, remarks: [
-		missing.length > 0 && `Replace ${new Intl.ListFormat('en').format(missing)} in the path first.`,
-		way.length > 1 && `This operation needs ${kind === 'apiKey' ? 'a second credential' : 'an API key'} as well.`,
-		kind === 'apiKey' && operation.enforced.scopes && 'This operation needs a scope, which only an access token can have.',
-		!context.api.address && 'Replace GATEWAY, because this API has no address outside of the cluster.'].filter(Boolean)}
+	const kind = key.clientId ? 'token' : 'apiKey';
+	const accepting = [...context.outline.operations, ...routesOf(context.api)].filter(
+		({ enforced }) => accepts(enforced, kind),
+	);
+	if (!accepting.length) return null;
+	const setup =
+		kind === 'token'
+			? tokenCommand(context.tokenService, scopesOf(context.api), key)
+			: key.apiKey && `export API_KEY=${shellQuote(key.apiKey)}`;
+	const call = bestCall(context, accepting, kind, preferred);
+	if (!call) return { command: setup, advice: adviceView(context, accepting[0], kind) };
+	const { operation, request, way, missing } = call;
+	const command = [setup, LANGUAGES.curl(request)].filter(Boolean).join('\n');
+	return {
+		operation,
+		command,
+		remarks: [
+			missing.length > 0 &&
+				`Replace ${new Intl.ListFormat('en').format(missing)} in the path first.`,
+			way.length > 1 &&
+				`This operation needs ${kind === 'apiKey' ? 'a second credential' : 'an API key'} as well.`,
+			kind === 'apiKey' &&
+				operation.enforced.scopes &&
+				'This operation needs a scope, which only an access token can have.',
+			!context.api.address &&
+				'Replace GATEWAY, because this API has no address outside of the cluster.',
+		].filter(Boolean),
+	};
 }
