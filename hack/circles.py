@@ -3,6 +3,7 @@
 
 usage: circles.py LIST, where LIST has the path of a source file on each line
 """
+
 import graphlib
 import itertools
 import re
@@ -65,7 +66,9 @@ def circle_report(graph: Graph, message: str) -> bool:
 def main(paths: list[str]) -> int:
     files, folders = graphs_read(paths)
     in_files = circle_report(files, "These files form a circle: move what they share to a file of its own.")
-    in_folders = circle_report(folders, "The folders of these files form a circle: move a file, so that the includes run one way.")
+    in_folders = circle_report(
+        folders, "The folders of these files form a circle: move a file, so that the includes run one way."
+    )
     return 1 if in_files or in_folders else 0
 
 

@@ -7,6 +7,7 @@
 Each line has the place, the function that takes the text with its reason or code, and the text.
 A message is a string literal of two words or more, or any literal that is logged.
 """
+
 import re
 import signal
 import subprocess
@@ -20,7 +21,16 @@ TOKEN = re.compile(r"""/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w
 WORDS = re.compile(r"""[A-Za-z]{2}[:,;]? (\\")?[A-Za-z%]|%\w+(\\")?[:,;]? [a-z]{2}""")
 LABEL = re.compile(r'(COND|REASON)_\w+|[45]\d\d|"[A-Za-z][\w-]*"')
 LOGGERS = ("log_error", "log_info", "log_debug")
-NOT_FOR_PEOPLE = ("strstr", "strcasestr", "sscanf", "_Static_assert", "__asm__", "ROUTE", "seal_mac", "web_reply_header")
+NOT_FOR_PEOPLE = (
+    "strstr",
+    "strcasestr",
+    "sscanf",
+    "_Static_assert",
+    "__asm__",
+    "ROUTE",
+    "seal_mac",
+    "web_reply_header",
+)
 
 REASONS_PAGE = "docs/reference/messages/conditions.md"
 CODES_PAGE = "docs/reference/messages/documents.md"
@@ -46,8 +56,12 @@ class Literal:
 
 
 def sources(paths: list[str]) -> list[str]:
-    names = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", "--", *paths], text=True).splitlines()
-    return sorted(n for n in names if n.endswith((".c", ".h")) and not n.startswith(NOT_THE_PRODUCT) and Path(n).exists())
+    names = subprocess.check_output(
+        ["git", "ls-files", "-co", "--exclude-standard", "--", *paths], text=True
+    ).splitlines()
+    return sorted(
+        n for n in names if n.endswith((".c", ".h")) and not n.startswith(NOT_THE_PRODUCT) and Path(n).exists()
+    )
 
 
 def literals(path: str) -> list[Literal]:
@@ -101,13 +115,23 @@ def names_to_document(path: str) -> Iterator[tuple[str, str]]:
             continue
         if literal.call.function in TAKE_A_REASON:
             yield literal.text, REASONS_PAGE
-        elif literal.call.function in TAKE_A_CODE and path.startswith(("compiler/", "cli/toolkit/", "cli/manifests/", "cli/gateway-local/")):
+        elif literal.call.function in TAKE_A_CODE and path.startswith(
+            ("compiler/", "cli/toolkit/", "cli/manifests/", "cli/gateway-local/")
+        ):
             yield literal.text, CODES_PAGE
 
 
 def check() -> int:
-    rows = {page: "\n".join(re.findall(r"^\|.*", Path(page).read_text(encoding="utf-8"), re.M)) for page in (REASONS_PAGE, CODES_PAGE)}
-    missing = {(path, name, page) for path in sources([]) for name, page in names_to_document(path) if f"`{name}`" not in rows[page]}
+    rows = {
+        page: "\n".join(re.findall(r"^\|.*", Path(page).read_text(encoding="utf-8"), re.M))
+        for page in (REASONS_PAGE, CODES_PAGE)
+    }
+    missing = {
+        (path, name, page)
+        for path in sources([])
+        for name, page in names_to_document(path)
+        if f"`{name}`" not in rows[page]
+    }
     for path, name, page in sorted(missing):
         print(f"{path}: {name} is not in {page}: add a row with its cause", file=sys.stderr)
     return 1 if missing else 0
@@ -119,7 +143,10 @@ def main(arguments: list[str]) -> int:
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     lines = list(listing(arguments))
     if not lines:
-        print(f"messages.py: no messages in {' '.join(arguments) or '.'}: name C files or folders of the product", file=sys.stderr)
+        print(
+            f"messages.py: no messages in {' '.join(arguments) or '.'}: name C files or folders of the product",
+            file=sys.stderr,
+        )
         return 1
     print("\n".join(lines))
     return 0

@@ -27,7 +27,10 @@ def table_errors(source: str, pattern: str, pages: list[str]) -> list[str]:
     if not names:
         return [f"{source}: its table was not found: correct the pattern in hack/reference.py"]
     listed = {name for path in paths for name in page_names(path)}
-    return [f"{source}: {name} is not in {' or '.join(map(str, paths))}: add it to a table" for name in sorted(names - listed)]
+    return [
+        f"{source}: {name} is not in {' or '.join(map(str, paths))}: add it to a table"
+        for name in sorted(names - listed)
+    ]
 
 
 def version_errors() -> list[str]:

@@ -5,6 +5,7 @@ event_schemas.py           CloudEvents on standard input, one per line
 event_schemas.py EVENT     the data of such events
 event_schemas.py --manual  the examples of docs/reference/events.md; each event must have one
 """
+
 import json
 import pathlib
 import re
@@ -28,7 +29,9 @@ def validate(name, value):
 
 def validate_manual():
     missing = set(SCHEMA["$defs"]) - {"attributes", "object", "digest"}
-    for names, example in re.findall(r"^### ([^\n]*).*?```json(.*?)```", (DOCS / "reference/events.md").read_text(), re.S | re.M):
+    for names, example in re.findall(
+        r"^### ([^\n]*).*?```json(.*?)```", (DOCS / "reference/events.md").read_text(), re.S | re.M
+    ):
         for name in names.split(", "):
             validate(name, json.loads(example))
             missing.remove(name)

@@ -34,7 +34,11 @@ def list_grants(objects):
 
 def describe(rule, resource):
     kind = "Knative services" if "serving.knative.dev" in rule["apiGroups"] else resource
-    return [f"{kind} ({names})" for names in join_in_lines(rule["resourceNames"], 110)] if "resourceNames" in rule else [kind]
+    return (
+        [f"{kind} ({names})" for names in join_in_lines(rule["resourceNames"], 110)]
+        if "resourceNames" in rule
+        else [kind]
+    )
 
 
 def join_in_lines(items, width):

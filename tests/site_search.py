@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """site_search.py SITE: types questions into the search of the manual's site, in Chromium, from files and without a network."""
+
 import os
 import pathlib
 import sys
@@ -25,22 +26,35 @@ def results(driver, question):
         field.send_keys(question)
     else:
         driver.find_element(By.NAME, "q").send_keys(question + "\n")
-    WebDriverWait(driver, PATIENCE_S).until(lambda _: driver.execute_script("return !!document.getElementById('mkdocs-search-query')?.oninput"))
+    WebDriverWait(driver, PATIENCE_S).until(
+        lambda _: driver.execute_script("return !!document.getElementById('mkdocs-search-query')?.oninput")
+    )
     return driver.find_element(By.ID, "mkdocs-search-results")
 
 
 def main():
     site = pathlib.Path(sys.argv[1]).resolve().as_uri()
     options = webdriver.ChromeOptions()
-    for argument in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--window-size=1200,900",
-                     "--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"):
+    for argument in (
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--window-size=1200,900",
+        "--disable-background-networking",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    ):
         options.add_argument(argument)
     options.set_capability("goog:loggingPrefs", {"browser": "SEVERE"})
     with webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options) as driver:
         driver.get(f"{site}/how-to/portal/install.html")
         for question, answer in ANSWERS.items():
-            links = [link.get_property("href") for link in results(driver, question).find_elements(By.TAG_NAME, "a")[:3]]
-            assert any(link.startswith(f"{site}/{answer}") for link in links), f"{question}: {answer} is not among {links}"
+            links = [
+                link.get_property("href") for link in results(driver, question).find_elements(By.TAG_NAME, "a")[:3]
+            ]
+            assert any(link.startswith(f"{site}/{answer}") for link in links), (
+                f"{question}: {answer} is not among {links}"
+            )
             print(f'ok - one of the first three results answers "{question}"')
         assert results(driver, "<zqx>").text == "No section has these words."
         print("ok - an unknown word finds nothing")

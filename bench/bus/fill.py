@@ -2,6 +2,7 @@
 
 The bus indexes every subject in memory, so the worst case is a stream of the smallest records: one call a day.
 """
+
 import base64
 import datetime
 import hashlib
@@ -30,22 +31,48 @@ def ids_generate(kind: str, n: int) -> list[str]:
 def subscriptions_list() -> list[tuple[str, str]]:
     """Returns the IDs of the API and the application, in the order in which the portal writes them."""
     apis, applications = ids_generate("api", APIS), [APPLICATION, *ids_generate("application", CUSTOMERS - 1)]
-    return sorted((apis[(i + n) % APIS], application) for i, application in enumerate(applications) for n in range(SUBSCRIPTIONS))
+    return sorted(
+        (apis[(i + n) % APIS], application) for i, application in enumerate(applications) for n in range(SUBSCRIPTIONS)
+    )
 
 
 def day_record(day: datetime.date, api: str, application: str) -> Record:
-    return f"totals.{api}.{application}.{day}", HEADERS, {
-        "api": api, "title": "Orders", "version": "v1", "application": application, "day": str(day), "position": 1,
-        "hours": {"00": {"ok": 1}}, "operations": {"GET /orders": 1}, "errors": {}, "keys": {bills.KEY: 1_800_000_000}}
+    return (
+        f"totals.{api}.{application}.{day}",
+        HEADERS,
+        {
+            "api": api,
+            "title": "Orders",
+            "version": "v1",
+            "application": application,
+            "day": str(day),
+            "position": 1,
+            "hours": {"00": {"ok": 1}},
+            "operations": {"GET /orders": 1},
+            "errors": {},
+            "keys": {bills.KEY: 1_800_000_000},
+        },
+    )
 
 
 def month_record(month: str, api: str, application: str) -> Record:
     owner = f"{application[:13]}@example.com"
     of_owner, of_ids = (hashlib.sha256(text.encode()).digest() for text in (owner, f"{api}.{application}"))
-    owner_token, ids_token = (base64.urlsafe_b64encode(digest).decode().rstrip("=") for digest in (of_owner[1:13], of_ids[:8]))
-    return f"bills.{month}.{of_owner[0] % MONTH_SHARDS}.{owner_token}.{api[:2]}{ids_token}", HEADERS, {
-        "owner": owner, "api": f"Orders {api[:8]}", "version": "v1", "gateway": f"shop/orders-{api[:8]}", "position": 1,
-        "calls": {"Gold": {"succeeded": 30}}}
+    owner_token, ids_token = (
+        base64.urlsafe_b64encode(digest).decode().rstrip("=") for digest in (of_owner[1:13], of_ids[:8])
+    )
+    return (
+        f"bills.{month}.{of_owner[0] % MONTH_SHARDS}.{owner_token}.{api[:2]}{ids_token}",
+        HEADERS,
+        {
+            "owner": owner,
+            "api": f"Orders {api[:8]}",
+            "version": "v1",
+            "gateway": f"shop/orders-{api[:8]}",
+            "position": 1,
+            "calls": {"Gold": {"succeeded": 30}},
+        },
+    )
 
 
 def months_list() -> list[str]:
@@ -64,5 +91,7 @@ def records_generate() -> Iterator[Record]:
 
 if __name__ == "__main__":
     bills.publish("portal-svc", records_generate())
-    bills.events(EVENTS - RECENT_EVENTS, id_header="Past-Msg-Id")  # or the bus would keep the IDs of hours of events in memory
+    bills.events(
+        EVENTS - RECENT_EVENTS, id_header="Past-Msg-Id"
+    )  # or the bus would keep the IDs of hours of events in memory
     bills.events(RECENT_EVENTS)

@@ -1,4 +1,5 @@
 """Starts the gateways of run.sh, reads the portal's reports, measures the bus, and compares the stored counts with the calls."""
+
 import concurrent.futures
 import hmac
 import importlib
@@ -25,8 +26,11 @@ READER_PAUSE_S = 1
 
 def login(role: str, i: int) -> dict[str, str]:
     user = f"{role}-team-{i % NAMESPACES}"
-    return {"username": user, "password": hmac.new(os.environ["KEY"].encode(), user.encode(), "sha256").hexdigest()[:40],
-            "ca.crt": (TMP / "ca.crt").read_text()}
+    return {
+        "username": user,
+        "password": hmac.new(os.environ["KEY"].encode(), user.encode(), "sha256").hexdigest()[:40],
+        "ca.crt": (TMP / "ca.crt").read_text(),
+    }
 
 
 def start(i: int) -> "subprocess.Popen[bytes]":
@@ -38,10 +42,27 @@ def start(i: int) -> "subprocess.Popen[bytes]":
             (folder / role / name).write_text(text)
     time.sleep(1 / STARTS_PER_S)
     with open(TMP / "gateways.log", "ab") as log:
-        return subprocess.Popen(["nice", "-19", "setpriv", "--pdeathsig", "KILL", PROGRAM, folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
-                                env={"GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}", "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas",
-                                     "SSL_CERT_FILE": os.devnull},
-                                stdout=subprocess.PIPE, stderr=log)
+        return subprocess.Popen(
+            [
+                "nice",
+                "-19",
+                "setpriv",
+                "--pdeathsig",
+                "KILL",
+                PROGRAM,
+                folder,
+                f"team-{i % NAMESPACES}",
+                f"api-{i}",
+                str(COUNTERS),
+            ],
+            env={
+                "GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}",
+                "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas",
+                "SSL_CERT_FILE": os.devnull,
+            },
+            stdout=subprocess.PIPE,
+            stderr=log,
+        )
 
 
 def cpu_s(pid: int) -> float:
@@ -58,7 +79,9 @@ def live_heap_mib() -> int:
 
 
 def report_count_rows(path: str) -> int:
-    report = subprocess.check_output(["curl", "-sSf", "-b", TMP / "cookies", f"{os.environ['PORTAL']}/api/portal/v1/{path}"])
+    report = subprocess.check_output(
+        ["curl", "-sSf", "-b", TMP / "cookies", f"{os.environ['PORTAL']}/api/portal/v1/{path}"]
+    )
     return len(json.loads(report)["rows"])
 
 
@@ -79,8 +102,12 @@ def reports_read() -> None:
     bills = [f"usage/{month}" for month in fill.months_list()[1:]]  # the portal deletes the oldest to make room
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         of_statistics = [pool.submit(report_poll, statistics, fill.SUBSCRIPTIONS) for _ in range(2)]
-        of_bills = [pool.submit(report_poll, paths, fill.CUSTOMERS * fill.SUBSCRIPTIONS) for paths in (bills, bills[::-1])]
-    print(f"The portal served {sum(f.result() for f in of_statistics)} pages of statistics and {sum(f.result() for f in of_bills)} bills.")
+        of_bills = [
+            pool.submit(report_poll, paths, fill.CUSTOMERS * fill.SUBSCRIPTIONS) for paths in (bills, bills[::-1])
+        ]
+    print(
+        f"The portal served {sum(f.result() for f in of_statistics)} pages of statistics and {sum(f.result() for f in of_bills)} bills."
+    )
 
 
 def disk_mib(folder: str) -> int:
@@ -102,9 +129,29 @@ def main() -> str | None:
     stored = sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
     disk = disk_mib("QUOTAS")
     failures = (TMP / "gateways.log").read_text().count("cannot store")
-    print("| gateways | namespaces | counters of each | live heap of NATS | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |")
-    print("|", " | ".join(map(str, [GATEWAYS, NAMESPACES, COUNTERS, f"{live_heap_mib()} MiB", *usage,
-                                    f"{disk} MiB", failures, calls - stored, f"{os.getloadavg()[0]:.0f}"])), "|")
+    print(
+        "| gateways | namespaces | counters of each | live heap of NATS | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |"
+    )
+    print(
+        "|",
+        " | ".join(
+            map(
+                str,
+                [
+                    GATEWAYS,
+                    NAMESPACES,
+                    COUNTERS,
+                    f"{live_heap_mib()} MiB",
+                    *usage,
+                    f"{disk} MiB",
+                    failures,
+                    calls - stored,
+                    f"{os.getloadavg()[0]:.0f}",
+                ],
+            )
+        ),
+        "|",
+    )
     if memory_mib(SERVER, "VmHWM") > LIMIT_MIB:
         return f"NATS exceeded its limit of {LIMIT_MIB} MiB"
     return None if calls == stored else f"the gateways counted {calls} calls, but the bus has {stored}"

@@ -3,6 +3,7 @@
 
 Fails if a time grows more than 25-fold, or if a command does not finish its work.
 """
+
 import argparse
 import json
 import resource
@@ -35,7 +36,13 @@ def cpu_ms(toolkit: Path, arguments: list[str], folder: Path, runs: int) -> floa
     times = []
     for _ in range(runs):
         before = children_cpu_s()
-        done = subprocess.run(["prlimit", f"--cpu={MAX_CPU_S}", toolkit, *arguments], cwd=folder, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["prlimit", f"--cpu={MAX_CPU_S}", toolkit, *arguments],
+            cwd=folder,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         times.append(1000 * (children_cpu_s() - before))
         if done.returncode not in ((0, 1) if "new" in arguments else (0,)) or "too complex" in done.stderr:
             print(f"{' '.join(arguments)}: status {done.returncode}: {done.stderr[-300:]}", file=sys.stderr)

@@ -2,6 +2,7 @@
 
 A shape takes a size and a word. The word is in the names that a release changes, so two words give two releases.
 """
+
 from collections.abc import Callable
 from typing import Any
 
@@ -27,8 +28,14 @@ def post(schema: Json) -> Json:
 
 
 def document(paths: Json, **components: Json) -> Json:
-    return {"openapi": "3.1.0", "info": {"title": "growth", "version": "v1"}, "servers": [{"url": "http://backend/api"}],
-            "x-apim-validation": {"requests": "enforce", "responses": "enforce"}, "paths": paths, "components": components}
+    return {
+        "openapi": "3.1.0",
+        "info": {"title": "growth", "version": "v1"},
+        "servers": [{"url": "http://backend/api"}],
+        "x-apim-validation": {"requests": "enforce", "responses": "enforce"},
+        "paths": paths,
+        "components": components,
+    }
 
 
 def one_operation(root: Json, schemas: Json | None = None) -> Json:
@@ -36,8 +43,10 @@ def one_operation(root: Json, schemas: Json | None = None) -> Json:
 
 
 def operations(n: int, word: str) -> Json:
-    return document({f"/things{i}/{{id}}": post(ref(f"Thing{i}")) for i in range(n)},
-                    schemas={f"Thing{i}": record(**{"id": STRING, word: STRING}) for i in range(n)})
+    return document(
+        {f"/things{i}/{{id}}": post(ref(f"Thing{i}")) for i in range(n)},
+        schemas={f"Thing{i}": record(**{"id": STRING, word: STRING}) for i in range(n)},
+    )
 
 
 def renamed_paths(n: int, word: str) -> Json:
@@ -49,16 +58,24 @@ def paths_below_a_parameter(n: int, word: str) -> Json:
 
 
 def shared_components(n: int, word: str) -> Json:
-    return document({f"/things{i}": {"get": {"parameters": [ref(f"p{i}", "parameters")], "responses": {"200": ref(f"r{i}", "responses")}}}
-                     for i in range(n)},
-                    parameters={f"p{i}": {"name": word, "in": "query", "schema": STRING} for i in range(n)},
-                    responses={f"r{i}": body(STRING) for i in range(n)})
+    return document(
+        {
+            f"/things{i}": {
+                "get": {"parameters": [ref(f"p{i}", "parameters")], "responses": {"200": ref(f"r{i}", "responses")}}
+            }
+            for i in range(n)
+        },
+        parameters={f"p{i}": {"name": word, "in": "query", "schema": STRING} for i in range(n)},
+        responses={f"r{i}": body(STRING) for i in range(n)},
+    )
 
 
 def scopes(n: int, word: str) -> Json:
     flow = {"tokenUrl": "https://issuer/token", "scopes": {f"{word}{i}": "" for i in range(n)}}
-    return document({f"/things{i}": {"get": {"security": [{"oauth": [f"{word}{i}"]}]}} for i in range(n)},
-                    securitySchemes={"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}})
+    return document(
+        {f"/things{i}": {"get": {"security": [{"oauth": [f"{word}{i}"]}]}} for i in range(n)},
+        securitySchemes={"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}},
+    )
 
 
 def backends(n: int, word: str) -> Json:
@@ -71,9 +88,19 @@ def parameters(n: int, word: str) -> Json:
 
 
 def tools(n: int, word: str) -> Json:
-    paths = {f"/things{i}": {"get": {"operationId": f"{word}{i}", "summary": "Shows a thing", "responses": {"200": body(ref(f"Thing{i}"))}}}
-             for i in range(n // 5)}
-    return document(paths, schemas={f"Thing{i}": record(id=STRING) for i in range(n)}) | {"x-apim-mcp": {"enabled": True}}
+    paths = {
+        f"/things{i}": {
+            "get": {
+                "operationId": f"{word}{i}",
+                "summary": "Shows a thing",
+                "responses": {"200": body(ref(f"Thing{i}"))},
+            }
+        }
+        for i in range(n // 5)
+    }
+    return document(paths, schemas={f"Thing{i}": record(id=STRING) for i in range(n)}) | {
+        "x-apim-mcp": {"enabled": True}
+    }
 
 
 def properties(n: int, word: str) -> Json:
@@ -81,11 +108,16 @@ def properties(n: int, word: str) -> Json:
 
 
 def shared_enum(n: int, word: str) -> Json:
-    return one_operation(record(**{f"p{i}": ref("Code") for i in range(n)}), {"Code": {"enum": [f"{word}{i}" for i in range(n)]}})
+    return one_operation(
+        record(**{f"p{i}": ref("Code") for i in range(n)}), {"Code": {"enum": [f"{word}{i}" for i in range(n)]}}
+    )
 
 
 def linked_schemas(n: int, word: str) -> Json:
-    schemas = {f"S{i}": record(next=ref(f"S{(i + 1) % n}"), other=ref(f"S{i * 7919 % n}"), name={"const": word}) for i in range(n)}
+    schemas = {
+        f"S{i}": record(next=ref(f"S{(i + 1) % n}"), other=ref(f"S{i * 7919 % n}"), name={"const": word})
+        for i in range(n)
+    }
     return document({f"/things{i}": post(ref(f"S{i}")) for i in range(0, n, 10)}, schemas=schemas)
 
 
@@ -120,6 +152,21 @@ def untagged_union(n: int, word: str) -> Json:
 
 
 SHAPES: list[Callable[[int, str], Json]] = [
-    operations, renamed_paths, paths_below_a_parameter, shared_components, scopes, backends, parameters, tools, properties, shared_enum,
-    linked_schemas, listed_subtypes, inheriting_subtypes, subtypes_that_inherit_their_list, many_discriminators, tagged_union, untagged_union,
+    operations,
+    renamed_paths,
+    paths_below_a_parameter,
+    shared_components,
+    scopes,
+    backends,
+    parameters,
+    tools,
+    properties,
+    shared_enum,
+    linked_schemas,
+    listed_subtypes,
+    inheriting_subtypes,
+    subtypes_that_inherit_their_list,
+    many_discriminators,
+    tagged_union,
+    untagged_union,
 ]

@@ -1,4 +1,5 @@
 """Compares each builder with the same objects applied by hand, and prints the table. builders.sh runs it."""
+
 import argparse
 import contextlib
 import copy
@@ -50,7 +51,10 @@ def machine_load() -> Iterator[None]:
     """Keeps each core busy, and rewrites 600 MiB on the disk of the cluster's nodes, as builds and tests beside a cluster do."""
     file = pathlib.Path("build/bench/load")
     file.parent.mkdir(exist_ok=True)
-    scripts = [f"while dd if=/dev/zero of={file} bs=1M count=600 status=none; do :; done", *["while :; do :; done"] * len(os.sched_getaffinity(0))]
+    scripts = [
+        f"while dd if=/dev/zero of={file} bs=1M count=600 status=none; do :; done",
+        *["while :; do :; done"] * len(os.sched_getaffinity(0)),
+    ]
     processes = [subprocess.Popen(["sh", "-c", script], start_new_session=True) for script in scripts]
     try:
         yield
@@ -67,8 +71,12 @@ def seconds_text(times: tuple[float, ...]) -> str:
 
 def pod_facts(pod: Object) -> list[str]:
     states = [c["state"] for c in pod["status"].get("containerStatuses", [])]
-    return (["made"] + ["started"] * any("waiting" not in s for s in states) + ["ended"] * all("terminated" in s for s in states or [{}])
-            + ["ready"] * (conditions(pod).get("Ready") == "True"))
+    return (
+        ["made"]
+        + ["started"] * any("waiting" not in s for s in states)
+        + ["ended"] * all("terminated" in s for s in states or [{}])
+        + ["ready"] * (conditions(pod).get("Ready") == "True")
+    )
 
 
 class Speed(Bench):
@@ -92,10 +100,16 @@ class Speed(Bench):
 
     def responds(self, name: str, base: str) -> float:
         """A SYN that comes before kube-proxy's rule is lost, so a connection gets little time."""
+
         def is_served() -> bool:
             pods = [p for p in list(self.pods.last.values()) if p and p["metadata"]["labels"]["app"] == name]
             address = self.address(name)
-            return bool(address and any("ready" in pod_facts(p) for p in pods) and status_of(address, f"/{base}/v1.0.0/products", 0.1) == 200)
+            return bool(
+                address
+                and any("ready" in pod_facts(p) for p in pods)
+                and status_of(address, f"/{base}/v1.0.0/products", 0.1) == 200
+            )
+
         return until(f"{name} responds", is_served)
 
     def copy_of(self, watch: Watch, source: str, name: str) -> Object:
@@ -104,7 +118,10 @@ class Speed(Bench):
         spec = copy.deepcopy(found["spec"])
         if found["kind"] == "Service":
             spec = {key: spec[key] for key in ("type", "externalTrafficPolicy") if key in spec}
-            spec |= {"selector": {"app": name}, "ports": [{"name": p["name"], "port": p["port"]} for p in found["spec"]["ports"]]}
+            spec |= {
+                "selector": {"app": name},
+                "ports": [{"name": p["name"], "port": p["port"]} for p in found["spec"]["ports"]],
+            }
         else:
             spec["selector"] = {"matchLabels": {"app": name}}
             spec["template"]["metadata"]["labels"] = {"app": name}
@@ -112,7 +129,9 @@ class Speed(Bench):
 
     def by_hand(self, objects: list[Object]) -> None:
         for o in objects:
-            self.kube.apply(f"{self.services_path if o['kind'] == 'Service' else self.deployments_path}/{o['metadata']['name']}", o)
+            self.kube.apply(
+                f"{self.services_path if o['kind'] == 'Service' else self.deployments_path}/{o['metadata']['name']}", o
+            )
 
     def remove(self, names: list[str]) -> None:
         for name in names:
@@ -127,13 +146,19 @@ class Speed(Bench):
 
     def split(self, name: str, start: float, end: float) -> dict[str, float]:
         def first(watch: Watch, fact: str) -> float | None:
-            return min((at for (key, what), at in list(watch.seen.items()) if what == fact and f"/{name}-" in key + "-"), default=None)
-        marks = {"event and reconcile, until the build pod exists": first(self.builds_watch, "made"),
-                 "build pod: start, compile and push": first(self.builds_watch, "ended"),
-                 "until the Deployment exists": first(self.deployments, "made"),
-                 "gateway pod: pull and start": first(self.pods, "started"),
-                 "probe": first(self.pods, "ready"),
-                 "address and kube-proxy": end}
+            return min(
+                (at for (key, what), at in list(watch.seen.items()) if what == fact and f"/{name}-" in key + "-"),
+                default=None,
+            )
+
+        marks = {
+            "event and reconcile, until the build pod exists": first(self.builds_watch, "made"),
+            "build pod: start, compile and push": first(self.builds_watch, "ended"),
+            "until the Deployment exists": first(self.deployments, "made"),
+            "gateway pod: pull and start": first(self.pods, "started"),
+            "probe": first(self.pods, "ready"),
+            "address and kube-proxy": end,
+        }
         parts = {}
         for what, at in marks.items():
             if at is not None:
@@ -148,7 +173,11 @@ class Speed(Bench):
         self.put_map(name, self.document(name).replace("products.default", self.args.backend) + OPEN)
         self.api(name)
         new = self.responds(name, name) - start
-        print(builder, *(f"{what}: {seconds:.2f} s" for what, seconds in self.split(name, start, start + new).items()), sep="; ")
+        print(
+            builder,
+            *(f"{what}: {seconds:.2f} s" for what, seconds in self.split(name, start, start + new).items()),
+            sep="; ",
+        )
         self.await_pods(len(names) + 1)
         objects = [self.copy_of(self.deployments, name, hand), self.copy_of(self.services, name, hand)]
         start = time.monotonic()
@@ -174,7 +203,9 @@ class Speed(Bench):
 
 
 def builder_check(namespace: str, name: str, builder: str) -> None:
-    built = kubectl("-n", namespace, "get", "api", name, "-o", "jsonpath={.status.conditions[?(@.type=='Built')].message}")
+    built = kubectl(
+        "-n", namespace, "get", "api", name, "-o", "jsonpath={.status.conditions[?(@.type=='Built')].message}"
+    )
     if f"builder {builder}" not in built:
         raise RuntimeError(f"expected builder {builder}, but {built}; check the Pod Security of the build namespace")
 

@@ -1,4 +1,5 @@
 """Measures one product with one number of APIs, and appends the results to the samples. compare.sh runs it."""
+
 import argparse
 import contextlib
 import http.client
@@ -53,7 +54,9 @@ def cpu_seconds(cgroup: pathlib.Path) -> float:
 
 def working_set_mib(cgroup: pathlib.Path) -> float:
     """Computes the working set as the kubelet does."""
-    usage, inactive = ("memory.usage_in_bytes", "total_inactive_file") if HAS_CGROUP_V1 else ("memory.current", "inactive_file")
+    usage, inactive = (
+        ("memory.usage_in_bytes", "total_inactive_file") if HAS_CGROUP_V1 else ("memory.current", "inactive_file")
+    )
     return (int((cgroup / usage).read_text()) - statistic(cgroup / "memory.stat", inactive)) / 2**20
 
 
@@ -81,7 +84,9 @@ class Client:
         try:
             if self.connection.sock is None:
                 self.connect()
-            self.connection.request("GET", f"/{self.name}{path}", headers={"Authorization": f"Bearer {self.token}"} if has_token else {})
+            self.connection.request(
+                "GET", f"/{self.name}{path}", headers={"Authorization": f"Bearer {self.token}"} if has_token else {}
+            )
             response = self.connection.getresponse()
             response.read()
             return response.status
@@ -108,6 +113,7 @@ class Client:
             status = self.status(path)
             served_at = time.monotonic()
             return status == 200 and self.status(path, has_token=False) == 401
+
         poll(f"/{self.name}{path} responds with 200, and with 401 without a token", is_served, timeout_s=self.timeout_s)
         return served_at
 
@@ -120,6 +126,7 @@ class Client:
             status = self.status(FIRST_PATH)
             served_at = time.monotonic()
             return status == 200 and all(self.status(FIRST_PATH) == 200 for _ in range(BURST))
+
         poll(f"{self.name} has its new rate limit", is_served)
         return served_at
 
@@ -130,7 +137,9 @@ class Measurement:
     def __init__(self, args: argparse.Namespace) -> None:
         self.args = args
         self.token = (args.folder / "token").read_text().strip()
-        self.prefix = f"{args.product}{args.gateways}-{args.size}"  # no measurement reuses the objects or images of another
+        self.prefix = (
+            f"{args.product}{args.gateways}-{args.size}"  # no measurement reuses the objects or images of another
+        )
         place = (args.namespace, args.folder / "partner.crt")
         self.dedicated = ApimOperator(*place)
         self.product: Product
@@ -148,7 +157,9 @@ class Measurement:
             print(json.dumps([row, self.args.size, self.title, value]), file=samples)
 
     def kubectl(self, *words: str, text: str = "") -> None:
-        subprocess.run(["kubectl", "-n", self.args.namespace, *words], input=text, text=True, stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(
+            ["kubectl", "-n", self.args.namespace, *words], input=text, text=True, stdout=subprocess.DEVNULL, check=True
+        )
 
     def apply(self, *objects: Object) -> float:
         """Returns the time at which kubectl started. Its validation is off, because the time for it depends on the size of the CRDs."""
@@ -225,7 +236,10 @@ class Measurement:
         time.sleep(SETTLE_S)  # a new configuration reconciles every API
         for i in range(PAIRED_RUNS):
             for kind, product in (("member", self.product), ("dedicated", self.dedicated)):
-                self.record(f"{kind} {builder}", self.create_timed(product, f"{self.prefix}-{builder}-{kind}-{i}", builder, 1 + i / PAIRED_RUNS))
+                self.record(
+                    f"{kind} {builder}",
+                    self.create_timed(product, f"{self.prefix}-{builder}-{kind}-{i}", builder, 1 + i / PAIRED_RUNS),
+                )
 
     def run(self) -> None:
         self.reset()
@@ -248,7 +262,9 @@ def main() -> None:
     parser.add_argument("product", choices=("dedicated", "shared", "envoy"))
     parser.add_argument("size", type=int)
     parser.add_argument("--gateways", type=int, default=1, help="the number of shared gateways")
-    parser.add_argument("--pairs", nargs="+", default=[], metavar="BUILDER", help="also compare new members with new dedicated APIs")
+    parser.add_argument(
+        "--pairs", nargs="+", default=[], metavar="BUILDER", help="also compare new members with new dedicated APIs"
+    )
     parser.add_argument("--namespace", required=True)
     parser.add_argument("--runs", type=int, required=True)
     parser.add_argument("--idle-seconds", type=int, required=True)

@@ -1,4 +1,5 @@
 """compare_tables.py SAMPLES: prints the samples of compare.py as Markdown tables."""
+
 import collections
 import json
 import pathlib

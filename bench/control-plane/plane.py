@@ -1,4 +1,5 @@
 """The services that alone.sh has started: their replicas, CPU quotas, CPU time and requests."""
+
 import collections
 import concurrent.futures
 import hashlib
@@ -22,7 +23,12 @@ Request = tuple[str, str, str]  # service, verb, resource
 TMP = pathlib.Path(os.environ["TMP"])
 OURS = "/apis/wso2.com/v1alpha1"
 SYSTEM = "/api/v1/namespaces/wso2-system"
-PLURALS = {"API": "apis", "Security": "securities", "RateLimiting": "ratelimitings", "TargetEndpoint": "targetendpoints"}
+PLURALS = {
+    "API": "apis",
+    "Security": "securities",
+    "RateLimiting": "ratelimitings",
+    "TargetEndpoint": "targetendpoints",
+}
 ISSUER = {"type": "JWT", "issuer": "https://idp.example", "audience": "shop"}  # its keys are found by OpenID discovery
 OPERATION = "  /p%d:\n    get: {summary: One of many operations, parameters: [{name: q, in: query, schema: {type: string}}], responses: {default: {description: fine}}}\n"
 PERIOD_US = 100_000
@@ -104,15 +110,21 @@ class Plane:
         self.kube.merge(f"{SYSTEM}/configmaps/controller-config", {"data": entries})
 
     def create(self, kind: str, ns: str, name: str, spec: Object) -> None:
-        self.kube.request("POST", f"{OURS}/namespaces/{ns}/{PLURALS[kind]}",
-                          {"apiVersion": "wso2.com/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec})
+        self.kube.request(
+            "POST",
+            f"{OURS}/namespaces/{ns}/{PLURALS[kind]}",
+            {"apiVersion": "wso2.com/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec},
+        )
 
     def edit(self, kind: str, ns: str, name: str, spec: Object) -> str:
         """Returns the fact of ready_facts that ends the edit."""
         return f"ready {self.kube.merge(f'{OURS}/namespaces/{ns}/{PLURALS[kind]}/{name}', {'spec': spec})['metadata']['generation']}"
 
     def put_document(self, ns: str, name: str, data: Object) -> None:
-        self.kube.apply(f"/api/v1/namespaces/{ns}/configmaps/{name}", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data})
+        self.kube.apply(
+            f"/api/v1/namespaces/{ns}/configmaps/{name}",
+            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data},
+        )
 
     def watch(self, kind: str) -> Any:
         return alone.Watch(self.kube, f"{OURS}/{PLURALS[kind]}", ready_facts)
@@ -124,17 +136,34 @@ class Plane:
         """Every image exists, and every Deployment is available at once. Returns the watch of Deployments, whose facts are generations."""
         registry = http.server.ThreadingHTTPServer(("127.0.0.1", 0), FullRegistry)
         threading.Thread(target=registry.serve_forever, daemon=True).start()
-        self.configure(dockerRegistry=f"http://127.0.0.1:{registry.server_port}/gateways", buildNamespace="wso2-builds",
-                       operatorMode="clusterIP")  # there are too few node ports
+        self.configure(
+            dockerRegistry=f"http://127.0.0.1:{registry.server_port}/gateways",
+            buildNamespace="wso2-builds",
+            operatorMode="clusterIP",
+        )  # there are too few node ports
         controller = concurrent.futures.ThreadPoolExecutor(4)
 
         def roll_out(deployment: Object) -> list[str]:
             meta, n = deployment["metadata"], deployment["spec"]["replicas"]
             if deployment["status"].get("observedGeneration") != meta["generation"]:
-                controller.submit(self.kube.merge, f"/apis/apps/v1/namespaces/{meta['namespace']}/deployments/{meta['name']}/status", {"status": {
-                    "observedGeneration": meta["generation"], "replicas": n, "updatedReplicas": n, "readyReplicas": n, "availableReplicas": n,
-                    "conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}]}})
+                controller.submit(
+                    self.kube.merge,
+                    f"/apis/apps/v1/namespaces/{meta['namespace']}/deployments/{meta['name']}/status",
+                    {
+                        "status": {
+                            "observedGeneration": meta["generation"],
+                            "replicas": n,
+                            "updatedReplicas": n,
+                            "readyReplicas": n,
+                            "availableReplicas": n,
+                            "conditions": [
+                                {"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}
+                            ],
+                        }
+                    },
+                )
             return [str(meta["generation"])]
+
         return alone.Watch(self.kube, "/apis/apps/v1/deployments", roll_out)
 
     # ---- processes ----
@@ -146,8 +175,14 @@ class Plane:
             os.kill(pids.pop(), signal.SIGKILL)
         while len(pids) < replicas:
             with open(TMP / f"{service}.log", "ab") as log:
-                pids.append(subprocess.Popen([program], env=variables | {"POD_NAME": f"{service}-{len(pids)}"}, stderr=log,
-                                             preexec_fn=alone.die_with_us).pid)
+                pids.append(
+                    subprocess.Popen(
+                        [program],
+                        env=variables | {"POD_NAME": f"{service}-{len(pids)}"},
+                        stderr=log,
+                        preexec_fn=alone.die_with_us,
+                    ).pid
+                )
 
     def restart(self) -> None:
         for service in alone.SERVICES:
@@ -162,7 +197,13 @@ class Plane:
         return sum(time.clock_gettime(~pid << 3 | 2) for pid in self.pids[program])
 
     def memory_mb(self, program: str) -> float:
-        return sum(int(re.findall(r"Pss:\s+(\d+)", pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text())[0]) for pid in self.pids[program]) / 1000
+        return (
+            sum(
+                int(re.findall(r"Pss:\s+(\d+)", pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text())[0])
+                for pid in self.pids[program]
+            )
+            / 1000
+        )
 
     def logged(self, service: str, message: str) -> int:
         return (TMP / f"{service}.log").read_text().count(f"msg={message} ")

@@ -1,4 +1,5 @@
 """Describes the same API for each product of compare.py: a list of operations, a JWT issuer and a rate limit."""
+
 import abc
 import base64
 import json
@@ -74,22 +75,46 @@ class ApimOperator(Product):
     kinds = "apis,sharedgateways,securities,ratelimitings,configmaps,secrets"
 
     def limit(self, name: str, per_minute: int) -> Object:
-        return manifest(WSO2, "RateLimiting", name, spec={"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": per_minute}})
+        return manifest(
+            WSO2,
+            "RateLimiting",
+            name,
+            spec={"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": per_minute}},
+        )
 
     def operations(self, name: str, paths: list[str]) -> Object:
         operation = {"get": {"responses": {"200": {"description": "fine"}}}}
         # The namespace differs in each run, so that no image of an earlier run is reused.
-        document = {"openapi": "3.0.0", "info": {"title": f"{name}-{self.namespace}", "version": "1"}, "paths": dict.fromkeys(paths, operation)}
+        document = {
+            "openapi": "3.0.0",
+            "info": {"title": f"{name}-{self.namespace}", "version": "1"},
+            "paths": dict.fromkeys(paths, operation),
+        }
         return manifest("v1", "ConfigMap", name, data={"openapi.json": json.dumps(document)})
 
     def api(self, name: str, per_minute: int, paths: list[str]) -> list[Object]:
         return [
             manifest("v1", "Secret", name, stringData={"crt": self.certificate.read_text()}),
-            manifest(WSO2, "Security", name, spec={"type": "JWT", "securityConfig": [{"issuer": ISSUER, "audience": AUDIENCE, "certificate": name}]}),
+            manifest(
+                WSO2,
+                "Security",
+                name,
+                spec={"type": "JWT", "securityConfig": [{"issuer": ISSUER, "audience": AUDIENCE, "certificate": name}]},
+            ),
             self.limit(name, per_minute),
             self.operations(name, paths),
-            manifest(WSO2, "API", name, spec={"definition": {"configmapName": name}, "basePath": f"/{name}", "security": [name], "rateLimits": [name],
-                                              "backends": [{"url": f"http://products.{self.namespace}.svc.cluster.local"}]}),
+            manifest(
+                WSO2,
+                "API",
+                name,
+                spec={
+                    "definition": {"configmapName": name},
+                    "basePath": f"/{name}",
+                    "security": [name],
+                    "rateLimits": [name],
+                    "backends": [{"url": f"http://products.{self.namespace}.svc.cluster.local"}],
+                },
+            ),
         ]
 
     def services(self, name: str) -> list[Object]:
@@ -103,7 +128,9 @@ class ApimOperator(Product):
 
     def has_ready(self, plural: str, count: int) -> bool:
         objects = self.kube.request("GET", f"/apis/{WSO2}/namespaces/{self.namespace}/{plural}")["items"]
-        return len(objects) == count and all(c.get("Ready") == "True" and "Reconciling" not in c for c in map(conditions, objects))
+        return len(objects) == count and all(
+            c.get("Ready") == "True" and "Reconciling" not in c for c in map(conditions, objects)
+        )
 
     def is_settled(self, size: int) -> bool:
         return len(self.proxy_pods()) == size and self.has_ready("apis", size)
@@ -111,6 +138,7 @@ class ApimOperator(Product):
 
 class SharedGateways(ApimOperator):
     """Spreads the APIs evenly over the gateways, by the number at the end of their names."""
+
     edits_reach_open_connections = True
 
     def __init__(self, namespace: str, certificate: pathlib.Path, names: list[str]) -> None:
@@ -135,12 +163,18 @@ class SharedGateways(ApimOperator):
         return super().is_settled(0)
 
     def is_settled(self, size: int) -> bool:
-        return len(self.proxy_pods()) == len(self.names) and self.has_ready("sharedgateways", len(self.names)) and self.has_ready("apis", size)
+        return (
+            len(self.proxy_pods()) == len(self.names)
+            and self.has_ready("sharedgateways", len(self.names))
+            and self.has_ready("apis", size)
+        )
 
 
 class EnvoyGateway(Product):
     port = 443
-    kinds = f"httproutes.{GATEWAY_API},securitypolicies.gateway.envoyproxy.io,backendtrafficpolicies.gateway.envoyproxy.io"
+    kinds = (
+        f"httproutes.{GATEWAY_API},securitypolicies.gateway.envoyproxy.io,backendtrafficpolicies.gateway.envoyproxy.io"
+    )
     SYSTEM = "envoy-gateway-system"
     PROXIES = "labelSelector=gateway.envoyproxy.io/owning-gateway-name=public"
 
@@ -151,20 +185,44 @@ class EnvoyGateway(Product):
         self.jwks = json.dumps({"keys": [{"kty": "RSA", "alg": "RS256", "n": modulus, "e": "AQAB"}]})
 
     def policy(self, kind: str, name: str, **spec: object) -> Object:
-        return manifest(ENVOY, kind, name, spec={"targetRefs": [{"group": GATEWAY_API, "kind": "HTTPRoute", "name": name}], **spec})
+        return manifest(
+            ENVOY, kind, name, spec={"targetRefs": [{"group": GATEWAY_API, "kind": "HTTPRoute", "name": name}], **spec}
+        )
 
     def limit(self, name: str, per_minute: int) -> Object:
-        return self.policy("BackendTrafficPolicy", name, rateLimit={"local": {"rules": [{"limit": {"requests": per_minute, "unit": "Minute"}}]}})
+        return self.policy(
+            "BackendTrafficPolicy",
+            name,
+            rateLimit={"local": {"rules": [{"limit": {"requests": per_minute, "unit": "Minute"}}]}},
+        )
 
     def operations(self, name: str, paths: list[str]) -> Object:
-        rules = [{"matches": [{"method": "GET", "path": {"type": "Exact", "value": f"/{name}{path}"}}],
-                  "filters": [{"type": "URLRewrite", "urlRewrite": {"path": {"type": "ReplaceFullPath", "replaceFullPath": path}}}],
-                  "backendRefs": [{"name": "products", "port": 80}]} for path in paths]
-        return manifest(f"{GATEWAY_API}/v1", "HTTPRoute", name, spec={"parentRefs": [{"name": "public"}], "rules": rules})
+        rules = [
+            {
+                "matches": [{"method": "GET", "path": {"type": "Exact", "value": f"/{name}{path}"}}],
+                "filters": [
+                    {"type": "URLRewrite", "urlRewrite": {"path": {"type": "ReplaceFullPath", "replaceFullPath": path}}}
+                ],
+                "backendRefs": [{"name": "products", "port": 80}],
+            }
+            for path in paths
+        ]
+        return manifest(
+            f"{GATEWAY_API}/v1", "HTTPRoute", name, spec={"parentRefs": [{"name": "public"}], "rules": rules}
+        )
 
     def api(self, name: str, per_minute: int, paths: list[str]) -> list[Object]:
-        provider = {"name": "partner", "issuer": ISSUER, "audiences": [AUDIENCE], "localJWKS": {"type": "Inline", "inline": self.jwks}}
-        return [self.policy("SecurityPolicy", name, jwt={"providers": [provider]}), self.limit(name, per_minute), self.operations(name, paths)]
+        provider = {
+            "name": "partner",
+            "issuer": ISSUER,
+            "audiences": [AUDIENCE],
+            "localJWKS": {"type": "Inline", "inline": self.jwks},
+        }
+        return [
+            self.policy("SecurityPolicy", name, jwt={"providers": [provider]}),
+            self.limit(name, per_minute),
+            self.operations(name, paths),
+        ]
 
     def services(self, name: str) -> list[Object]:
         return self.core_objects(self.SYSTEM, f"services?{self.PROXIES}")

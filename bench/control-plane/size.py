@@ -4,6 +4,7 @@
 The cluster grows to each NUMBER of APIs in turn, PER_NAMESPACE (40) to a namespace.
 They use an issuer with OpenID discovery, or with `plain` the default Security. No image is built, and no pod runs.
 """
+
 import concurrent.futures
 import os
 import statistics
@@ -91,16 +92,25 @@ class Bench:
         logged = {message: self.plane.logged("api-svc", message) for message in ("reconciled", '"issuer keys checked"')}
         before = self.cpu_s()
         time.sleep(IDLE_S)
-        show("idle CPU", {name: (spent - before[name]) * 100 / IDLE_S for name, spent in self.cpu_s().items()}, "% of a core", 2)
+        show(
+            "idle CPU",
+            {name: (spent - before[name]) * 100 / IDLE_S for name, spent in self.cpu_s().items()},
+            "% of a core",
+            2,
+        )
         compiled, checked = (self.plane.logged("api-svc", message) - n for message, n in logged.items())
-        print(f"  an idle minute: {compiled} APIs compiled, {checked} checks of keys, {self.plane.requests().total()} requests")
+        print(
+            f"  an idle minute: {compiled} APIs compiled, {checked} checks of keys, {self.plane.requests().total()} requests"
+        )
         show("memory (PSS)", {name: self.plane.memory_mb(name) for name in PROGRAMS}, "MB", 0)
 
     def restart(self) -> None:
         start = time.monotonic()
         self.plane.restart()
         self.grow(self.count + 1)
-        print(f"  restart until a new API is Ready: {time.monotonic() - start:.1f} s; the watcher's CPU time: {self.plane.cpu_s('watcher'):.1f} s")
+        print(
+            f"  restart until a new API is Ready: {time.monotonic() - start:.1f} s; the watcher's CPU time: {self.plane.cpu_s('watcher'):.1f} s"
+        )
 
     def backlog(self) -> None:
         """Every API depends on apim-config."""
@@ -110,7 +120,11 @@ class Bench:
 
         def report(how: str) -> None:
             busy = median_ms(self.edit_security)
-            print(f"  edit of a Security, api-svc {how}: {busy:.1f} ms, × {busy / quiet:.2f} of {quiet:.1f} ms; {done - plane.logged('api-svc', 'reconciled')} APIs still wait", flush=True)
+            print(
+                f"  edit of a Security, api-svc {how}: {busy:.1f} ms, × {busy / quiet:.2f} of {quiet:.1f} ms; {done - plane.logged('api-svc', 'reconciled')} APIs still wait",
+                flush=True,
+            )
+
         with Quota(plane.pids["api-svc"][0], BACKLOG_CORES):
             plane.kube.merge(f"{SYSTEM}/configmaps/apim-config", {"metadata": {"annotations": {"bench": "backlog"}}})
             until("the backlog is published", lambda: plane.logged("watcher", '"reconcile requested"') >= published)
@@ -120,7 +134,11 @@ class Bench:
 
 
 def show(what: str, figures: dict[str, float], unit: str, digits: int) -> None:
-    print(f"  {what}: {sum(figures.values()):.{digits}f} {unit}: " + ", ".join(f"{name} {x:.{digits}f}" for name, x in figures.items()), flush=True)
+    print(
+        f"  {what}: {sum(figures.values()):.{digits}f} {unit}: "
+        + ", ".join(f"{name} {x:.{digits}f}" for name, x in figures.items()),
+        flush=True,
+    )
 
 
 def main() -> None:
@@ -132,10 +150,15 @@ def main() -> None:
     for count in [int(word) for word in sys.argv[2:] if word != "plain"] or [2000]:
         start, added, before = time.monotonic(), count - bench.count, sum(bench.cpu_s().values())
         bench.grow(count)
-        print(f"{count} APIs, after {time.monotonic() - start:.0f} s; {(sum(bench.cpu_s().values()) - before) * 1000 / added:.1f} ms of CPU time for each new one", flush=True)
+        print(
+            f"{count} APIs, after {time.monotonic() - start:.0f} s; {(sum(bench.cpu_s().values()) - before) * 1000 / added:.1f} ms of CPU time for each new one",
+            flush=True,
+        )
         bench.idle(DEDUPLICATION_S - IDLE_S)
         took_ms, cpu_ms = bench.edit_cost()
-        print(f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}")
+        print(
+            f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}"
+        )
         bench.restart()
         print(f"  {SETTLE_S // 60} minutes later:", flush=True)
         bench.idle(SETTLE_S)

@@ -1,4 +1,5 @@
 """The p99 of a well-behaved client beside each kind of abusive one. Started by `fair`."""
+
 import contextlib
 import functools
 import gzip
@@ -29,17 +30,36 @@ A dash marks a feature that the peer's job does not have. There the well-behaved
 
 def add_features(field: Field, contract: Any) -> None:
     """POST takes passwords and opaque tokens as well, and its body is validated."""
-    contract["schemes"] = [{"type": "basic", "security": "users"},
-                           {"type": "oauth", "security": "opaque", "url": f"http://127.0.0.1:{field.backend.port}/token/introspect"}]
-    contract["schemas"] = [{"type": ["array", "string"], "items": {"type": "integer"}, "pattern": "^(a+)+$"}, {"type": "object"}]
+    contract["schemes"] = [
+        {"type": "basic", "security": "users"},
+        {"type": "oauth", "security": "opaque", "url": f"http://127.0.0.1:{field.backend.port}/token/introspect"},
+    ]
+    contract["schemas"] = [
+        {"type": ["array", "string"], "items": {"type": "integer"}, "pattern": "^(a+)+$"},
+        {"type": "object"},
+    ]
     contract["apis"][0]["requestValidation"] = "enforce"
     operations = contract["apis"][0]["paths"][-1]["operations"]
-    operations.append(operations[0] | {"method": "POST", "id": "post", "schemes": [0, 1],
-                                       "request": {"required": True, "types": [{"type": "application/json", "schema": 0},
-                                                                               {"type": "multipart/form-data", "schema": 1}]}})
-    files = {"users.json": {"type": "basic", "entries": [{"username": "alice", "password": credentials.hashed("secret")}]},
-             "opaque.json": {"type": "oauth", "entries": [{"username": "gateway", "password": "secret", "keys": []}]},
-             "small": [1], "valid": [1] * 300_000, "invalid": [*[1] * 300_000, "x"], "costly": "a" * 60 + "!"}
+    operations.append(
+        operations[0]
+        | {
+            "method": "POST",
+            "id": "post",
+            "schemes": [0, 1],
+            "request": {
+                "required": True,
+                "types": [{"type": "application/json", "schema": 0}, {"type": "multipart/form-data", "schema": 1}],
+            },
+        }
+    )
+    files = {
+        "users.json": {"type": "basic", "entries": [{"username": "alice", "password": credentials.hashed("secret")}]},
+        "opaque.json": {"type": "oauth", "entries": [{"username": "gateway", "password": "secret", "keys": []}]},
+        "small": [1],
+        "valid": [1] * 300_000,
+        "invalid": [*[1] * 300_000, "x"],
+        "costly": "a" * 60 + "!",
+    }
     for name, content in files.items():
         (field.work / name).write_text(json.dumps(content))
 
@@ -47,7 +67,20 @@ def add_features(field: Field, contract: Any) -> None:
 def flood(path: str, arguments: list[str], server: Any) -> None:
     os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
     connections = "-c8" if arguments[-1].endswith("valid") else "-c64"
-    os.execvp("wrk", ["wrk", "-t1", connections, "-d60s", "-s", str(bench.HERE / "abuse.lua"), f"http://127.0.0.1:{server.port}{path}", "--", *arguments])
+    os.execvp(
+        "wrk",
+        [
+            "wrk",
+            "-t1",
+            connections,
+            "-d60s",
+            "-s",
+            str(bench.HERE / "abuse.lua"),
+            f"http://127.0.0.1:{server.port}{path}",
+            "--",
+            *arguments,
+        ],
+    )
 
 
 def handshakes(server: Any) -> None:
@@ -70,7 +103,10 @@ def stall(header: str, server: Any) -> None:
     sockets = [socket.create_connection(("127.0.0.1", server.port)) for _ in range(64)]
     for s in sockets:
         with contextlib.suppress(OSError):
-            s.sendall(f"POST {ITEMS}1 HTTP/1.1\r\nHost: x\r\n{header}\r\nContent-Length: 1000000\r\n\r\n".encode() + b" " * 600_000)
+            s.sendall(
+                f"POST {ITEMS}1 HTTP/1.1\r\nHost: x\r\n{header}\r\nContent-Length: 1000000\r\n\r\n".encode()
+                + b" " * 600_000
+            )
     time.sleep(60)
 
 
@@ -125,21 +161,35 @@ def measure(options: Any, servers: list[Any]) -> str:
     token, work, item = field.header.split(": ")[1], field.work, ITEMS + "1"
     (work / "bomb").write_bytes(gzip.compress(b" " * 100_000_000))
     (work / "endless").write_bytes(b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 1_000_000)
-    common = {"forged JWTs": functools.partial(flood, item, [token[:-20] + "########" + token[-12:]]),
-              "calls beyond a rate limit": functools.partial(flood, "/bench/v1/few/items/1", [token]),
-              "TLS handshakes": functools.partial(handshakes)}
-    own = {"invented opaque tokens": functools.partial(flood, item, ["Bearer ########", f"{work}/small"]),
-           "guessed passwords": functools.partial(flood, item, ["Basic YWxpY2U6########", f"{work}/small"]),
-           "invalid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/invalid"]),
-           "valid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/valid"]),
-           "bodies for a catastrophic pattern": functools.partial(flood, item, [token, f"{work}/costly"]),
-           "bodies that unpack to 100 MB": functools.partial(flood, item, [token, f"{work}/bomb", "Content-Encoding", "gzip"]),
-           "multipart bodies without end": functools.partial(flood, item, [token, f"{work}/endless", "Content-Type", "multipart/form-data; boundary=b"]),
-           "invented tokens with 40 kB of query and headers": functools.partial(flood, item + LONG_QUERY, ["Bearer ########", f"{work}/small", "Cookie", COOKIES]),
-           "unfinished headers of 40 kB": functools.partial(stall_headers, field.header),
-           "stalled bodies": functools.partial(stall, field.header),
-           "datagrams without the key": functools.partial(datagrams)}
-    pairs = list(zip(field.others(True), field.others(True), strict=True)) if any(options.only in title for title in common) else []
+    common = {
+        "forged JWTs": functools.partial(flood, item, [token[:-20] + "########" + token[-12:]]),
+        "calls beyond a rate limit": functools.partial(flood, "/bench/v1/few/items/1", [token]),
+        "TLS handshakes": functools.partial(handshakes),
+    }
+    own = {
+        "invented opaque tokens": functools.partial(flood, item, ["Bearer ########", f"{work}/small"]),
+        "guessed passwords": functools.partial(flood, item, ["Basic YWxpY2U6########", f"{work}/small"]),
+        "invalid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/invalid"]),
+        "valid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/valid"]),
+        "bodies for a catastrophic pattern": functools.partial(flood, item, [token, f"{work}/costly"]),
+        "bodies that unpack to 100 MB": functools.partial(
+            flood, item, [token, f"{work}/bomb", "Content-Encoding", "gzip"]
+        ),
+        "multipart bodies without end": functools.partial(
+            flood, item, [token, f"{work}/endless", "Content-Type", "multipart/form-data; boundary=b"]
+        ),
+        "invented tokens with 40 kB of query and headers": functools.partial(
+            flood, item + LONG_QUERY, ["Bearer ########", f"{work}/small", "Cookie", COOKIES]
+        ),
+        "unfinished headers of 40 kB": functools.partial(stall_headers, field.header),
+        "stalled bodies": functools.partial(stall, field.header),
+        "datagrams without the key": functools.partial(datagrams),
+    }
+    pairs = (
+        list(zip(field.others(True), field.others(True), strict=True))
+        if any(options.only in title for title in common)
+        else []
+    )
     lines = [f"| abusive client | this gateway | {' | '.join(PEERS)} |", "|---" * 5 + "|"]
     for title, abuse in (common | own).items():
         if options.only not in title:
@@ -148,8 +198,15 @@ def measure(options: Any, servers: list[Any]) -> str:
         cells = [cell(field, abuse, ours, b"[1]" if title in own else None)]
         cells += ["–"] * len(PEERS) if title in own else [cell(field, abuse, pair, None) for pair in pairs]
         lines.append(f"| {title} | {' | '.join(cells)} |")
-    return "\n".join(["# One bad client beside a good one", "",
-                      METHOD.format(rounds=options.rounds, seconds=options.seconds), *lines, ""])
+    return "\n".join(
+        [
+            "# One bad client beside a good one",
+            "",
+            METHOD.format(rounds=options.rounds, seconds=options.seconds),
+            *lines,
+            "",
+        ]
+    )
 
 
 peers.main(measure, 5, 1)

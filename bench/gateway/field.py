@@ -1,4 +1,5 @@
 """The gateway and its peers, running with HTTP and TLS in front of one backend: for speed.py and fair.py."""
+
 import importlib
 import json
 import pathlib
@@ -22,11 +23,20 @@ class Field:
         peers.certificate(self.work)
         for size in (1, 10, 100):
             (self.work / f"{size}kB").write_text("x" * size * 1000)
-        self.backend = self.keep(bench.nginx(self.work, "backend", "default_type application/json; sendfile on; tcp_nopush on; open_file_cache max=9;", f"""
+        self.backend = self.keep(
+            bench.nginx(
+                self.work,
+                "backend",
+                "default_type application/json; sendfile on; tcp_nopush on; open_file_cache max=9;",
+                f"""
             location ~ /([0-9]+kB)$ {{ alias {self.work}/$1; }}
             location /token/ {{ return 200 '{{"active":false}}'; }}
-            location / {{ return 200 '{bench.BODY}'; }}"""))
-        self.contract = pathlib.Path(bench.make_contract(self.work, "field", options.programs, self.backend.port, 1, few=peers.LIMIT))
+            location / {{ return 200 '{bench.BODY}'; }}""",
+            )
+        )
+        self.contract = pathlib.Path(
+            bench.make_contract(self.work, "field", options.programs, self.backend.port, 1, few=peers.LIMIT)
+        )
 
     def keep(self, server: Any) -> Any:
         self.servers.append(server)
@@ -38,11 +48,21 @@ class Field:
         edit(contract)
         (self.work / f"{name}.json").write_text(json.dumps(contract))
         tls, udp = bench.free_port(), bench.free_port()
-        variables |= {"GATEWAY_HTTPS_PORT": str(tls), "GATEWAY_TLS_DIR": str(self.work), "GATEWAY_CREDENTIALS_DIR": str(self.work)}
+        variables |= {
+            "GATEWAY_HTTPS_PORT": str(tls),
+            "GATEWAY_TLS_DIR": str(self.work),
+            "GATEWAY_CREDENTIALS_DIR": str(self.work),
+        }
         if is_replica:
-            variables |= {"GATEWAY_REPLICAS": "127.0.0.1", "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1", "GATEWAY_REPLICAS_PORT": str(udp),
-                          "GATEWAY_REPLICAS_KEY": str(self.work / "key.pem")}
-        server = self.keep(bench.gateway(self.work, self.options.programs, name, self.work / f"{name}.json", env=variables))
+            variables |= {
+                "GATEWAY_REPLICAS": "127.0.0.1",
+                "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
+                "GATEWAY_REPLICAS_PORT": str(udp),
+                "GATEWAY_REPLICAS_KEY": str(self.work / "key.pem"),
+            }
+        server = self.keep(
+            bench.gateway(self.work, self.options.programs, name, self.work / f"{name}.json", env=variables)
+        )
         server.tls, server.udp = tls, udp
         return server
 

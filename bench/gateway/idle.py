@@ -2,6 +2,7 @@
 """Measures idle gateways and an idle operator beside those of an earlier checkout.
 
 Both checkouts must be built, with deploy/local/build.sh too."""
+
 import argparse
 import contextlib
 import functools
@@ -37,13 +38,22 @@ TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 
 def cpu_ns(pids):
     """Of these processes and their descendants."""
-    return sum(int((thread / "schedstat").read_text().split()[0])
-               for root in pids for pid in bench.children(root) for thread in pathlib.Path(f"/proc/{pid}/task").iterdir())
+    return sum(
+        int((thread / "schedstat").read_text().split()[0])
+        for root in pids
+        for pid in bench.children(root)
+        for thread in pathlib.Path(f"/proc/{pid}/task").iterdir()
+    )
 
 
 def memory_mib(pids):
     """Returns the anonymous and shared memory of these processes and their descendants, with their page tables."""
-    text = "".join(pathlib.Path(f"/proc/{pid}/{name}").read_text() for root in pids for pid in bench.children(root) for name in ("smaps_rollup", "status"))
+    text = "".join(
+        pathlib.Path(f"/proc/{pid}/{name}").read_text()
+        for root in pids
+        for pid in bench.children(root)
+        for name in ("smaps_rollup", "status")
+    )
     return sum(map(int, re.findall(r"^(?:Pss_Anon|Pss_Shmem|VmPTE):\s+(\d+)", text, re.MULTILINE))) / 1024
 
 
@@ -67,16 +77,23 @@ def connect(port, scheme):
 
 def probes_of(container, http_port, https_port):
     """Returns the period and the function of each probe that the kubelet sends to a running container."""
+
     def send(request):
         scheme = request.get("scheme", "HTTP")
         with contextlib.closing(connect(https_port if scheme == "HTTPS" else http_port, scheme)) as connection:
             get(connection, request["path"], {"Connection": "close"})
+
     probes = [container[name] for name in ("readinessProbe", "livenessProbe") if name in container]
     return [(probe["periodSeconds"], functools.partial(send, probe["httpGet"])) for probe in probes]
 
 
 def containers_of(objects):
-    return [c for o in objects if o and o["kind"] in ("Deployment", "StatefulSet") for c in o["spec"]["template"]["spec"]["containers"]]
+    return [
+        c
+        for o in objects
+        if o and o["kind"] in ("Deployment", "StatefulSet")
+        for c in o["spec"]["template"]["spec"]["containers"]
+    ]
 
 
 class Proxy:
@@ -115,29 +132,56 @@ class Installation:
     def __init__(self, stack, checkout, work, backend, names):
         self.work, self.backend, self.names, self.programs = work, backend, names, checkout / "build/release"
         self.checkout = checkout
-        self.gateway_container = containers_of(child["body"] for child in json.loads((checkout / GATEWAY_PLAN).read_text())["apply"])[0]
-        self.process = stack.enter_context(subprocess.Popen(["tests/integration/support/with-apiserver.sh", bench.HERE / "installation.sh"],
-                                                            cwd=checkout, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        self.gateway_container = containers_of(
+            child["body"] for child in json.loads((checkout / GATEWAY_PLAN).read_text())["apply"]
+        )[0]
+        self.process = stack.enter_context(
+            subprocess.Popen(
+                ["tests/integration/support/with-apiserver.sh", bench.HERE / "installation.sh"],
+                cwd=checkout,
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+            )
+        )
 
     @functools.cached_property
     def parts(self):
         """Waits for the start."""
-        return json.loads(self.process.stdout.readline() or sys.exit(f"{self.checkout}: the bus or the portal did not start"))
+        return json.loads(
+            self.process.stdout.readline() or sys.exit(f"{self.checkout}: the bus or the portal did not start")
+        )
 
     def probes(self):
-        files = [file for folder in ("controller-artifacts", "api-portal") for file in (self.checkout / "deploy" / folder).glob("*.yaml")]
+        files = [
+            file
+            for folder in ("controller-artifacts", "api-portal")
+            for file in (self.checkout / "deploy" / folder).glob("*.yaml")
+        ]
         manifests = {c["name"]: c for file in files for c in containers_of(yaml.safe_load_all(file.read_text()))}
-        return [probe for c in self.parts["containers"] for probe in probes_of(manifests[c["name"]], c["port"], c["port"])]
+        return [
+            probe for c in self.parts["containers"] for probe in probes_of(manifests[c["name"]], c["port"], c["port"])
+        ]
 
     def gateway(self, stack, tokens, has_quota):
         name = f"gateway-{len(self.names.names)}"
         self.names.names[f"{name}.test"] = ["127.0.0.1"]
-        contract = bench.make_contract(self.work, name, self.programs, self.backend, 10, unit="year" if has_quota else "min")
+        contract = bench.make_contract(
+            self.work, name, self.programs, self.backend, 10, unit="year" if has_quota else "min"
+        )
         env = bench.settings_of(self.work, self.programs, name, contract, WORKERS) | {
-            "GATEWAY_TLS_DIR": str(self.work / "tls"), "GATEWAY_RESOLV_CONF": str(self.work / "resolv.conf"), "GATEWAY_MEMORY_MIB": str(MEMORY_MIB)}
-        env |= self.parts["variables"] | {"GATEWAY_REPLICAS": f"{name}.test", "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
-                                          "GATEWAY_REPLICAS_PORT": str(bench.free_port()), "GATEWAY_USAGE_API": f"default/{name}"}
-        server = bench.Server([self.programs / "bin/gateway"], int(env["GATEWAY_HTTP_PORT"]), self.work / f"{name}.log", env)
+            "GATEWAY_TLS_DIR": str(self.work / "tls"),
+            "GATEWAY_RESOLV_CONF": str(self.work / "resolv.conf"),
+            "GATEWAY_MEMORY_MIB": str(MEMORY_MIB),
+        }
+        env |= self.parts["variables"] | {
+            "GATEWAY_REPLICAS": f"{name}.test",
+            "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
+            "GATEWAY_REPLICAS_PORT": str(bench.free_port()),
+            "GATEWAY_USAGE_API": f"default/{name}",
+        }
+        server = bench.Server(
+            [self.programs / "bin/gateway"], int(env["GATEWAY_HTTP_PORT"]), self.work / f"{name}.log", env
+        )
         stack.callback(server_stop, server)
         wait(name, lambda: bench.answers(server.port, "/health"))
         stack.callback(connections_check, int(env["GATEWAY_METRICS_PORT"]))
@@ -187,13 +231,19 @@ def main():
         work = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         tokens = [line.split(": ")[1] for line in credentials.make_tokens(work).read_text().splitlines()]
         (work / "tls").mkdir()
-        subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -keyout tls.key -out tls.crt".split(),
-                       cwd=work / "tls", check=True, capture_output=True)
+        subprocess.run(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -keyout tls.key -out tls.crt".split(),
+            cwd=work / "tls",
+            check=True,
+            capture_output=True,
+        )
         names = NameServer({})
         (work / "resolv.conf").write_text(f"nameserver 127.0.0.1:{names.port}\n")
         backend = bench.nginx(work, "backend", "", f"location / {{ return 200 '{bench.BODY}'; }}")
         stack.callback(server_stop, backend)
-        old, new = (Installation(stack, checkout, work, backend.port, names) for checkout in (o.old.resolve(), bench.ROOT))
+        old, new = (
+            Installation(stack, checkout, work, backend.port, names) for checkout in (o.old.resolve(), bench.ROOT)
+        )
         idle_print(o, old, new, tokens)
 
 

@@ -12,6 +12,7 @@ Its operation is GET /r0/items/{id}. The other members change the request; with 
 With "sharedKey", the tokens are signed with that text and HS256 instead of RS256. jobs/ has examples.
 With --members N, each candidate is also measured as one of N equal members of a shared gateway.
 """
+
 import argparse
 import contextlib
 import gzip
@@ -48,18 +49,36 @@ def merge(target: Any, patch: Any) -> Any:
     return {key: value for key, value in merged.items() if value is not None}
 
 
-def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: int, job: dict[str, Any]) -> pathlib.Path:
+def compile_job(
+    work: pathlib.Path, name: str, programs: pathlib.Path, backend: int, job: dict[str, Any]
+) -> pathlib.Path:
     contract = pathlib.Path(bench.make_contract(work, name, programs, backend, 1))
     folder = contract.parent
     issuer = json.loads((folder / "conf.json").read_text())["securities"][0]["issuers"][0]
     for file, key in ((folder / "swagger/bench.json", "document"), (folder / "conf.json", "conf")):
-        patch = json.loads(json.dumps(job.get(key, {})).replace("@BACKEND@", str(backend)).replace('"@ISSUER@"', json.dumps(issuer["issuer"]))
-                           .replace('"@KEYS@"', json.dumps(issuer["keys"])))
+        patch = json.loads(
+            json.dumps(job.get(key, {}))
+            .replace("@BACKEND@", str(backend))
+            .replace('"@ISSUER@"', json.dumps(issuer["issuer"]))
+            .replace('"@KEYS@"', json.dumps(issuer["keys"]))
+        )
         file.write_text(json.dumps(merge(json.loads(file.read_text()), patch)))
     for security, content in job.get("credentials", {}).items():
         (folder / f"{security}.json").write_text(json.dumps(content))
-    subprocess.run([programs / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
-                   check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(
+        [
+            programs / "bin/toolkit",
+            "compile",
+            "--swagger",
+            folder / "swagger",
+            "--conf",
+            folder / "conf.json",
+            "--out",
+            folder,
+        ],
+        check=True,
+        stdout=subprocess.DEVNULL,
+    )
     return contract
 
 
@@ -70,7 +89,11 @@ def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int) -> dict[
     document, conf = json.loads(source.read_text()), (folder / "conf.json").read_text()
     for name in ["bench", *(f"api-{i}" for i in range(1, n))]:
         source.write_text(json.dumps(document | {"x-wso2-basePath": f"/{name}/v1"}))
-        subprocess.run([programs / "bin/toolkit", "bundle", "--swagger", source.parent, "--out", folder], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [programs / "bin/toolkit", "bundle", "--swagger", source.parent, "--out", folder],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
         bundle = (folder / "documents.jsonl").read_bytes()
         digest = hashlib.sha256(bundle).hexdigest()
         (members / f"{name}_bundle.{digest}").write_bytes(gzip.compress(bundle))
@@ -84,8 +107,15 @@ def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int) -> dict[
 
 def counted_nginx(work: pathlib.Path, name: str) -> list[str]:
     """Returns the command that runs nginx as one process under callgrind."""
-    return [shutil.which("valgrind") or "valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
-            bench.NGINX, "-g", "master_process off;"]
+    return [
+        shutil.which("valgrind") or "valgrind",
+        "--tool=callgrind",
+        f"--callgrind-out-file={work / name}.callgrind",
+        "--instr-atstart=no",
+        bench.NGINX,
+        "-g",
+        "master_process off;",
+    ]
 
 
 def await_health(server: Any) -> Any:
@@ -105,10 +135,18 @@ def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contrac
     # The launcher compiles the members, so it has to run. It starts this script in place of nginx.
     script = work / f"{name}.sh"
     command = counted_nginx(work, name)
-    script.write_text(f'#!/bin/sh\ncase "$*" in *nginx.conf) exec {shlex.join(command)} "$@";; esac\nexec {shlex.quote(bench.NGINX)} "$@"\n')
+    script.write_text(
+        f'#!/bin/sh\ncase "$*" in *nginx.conf) exec {shlex.join(command)} "$@";; esac\nexec {shlex.quote(bench.NGINX)} "$@"\n'
+    )
     script.chmod(0o755)
-    return await_health(bench.Server([programs / "bin/gateway"], int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log",
-                                     settings | {"GATEWAY_NGINX": str(script)}))
+    return await_health(
+        bench.Server(
+            [programs / "bin/gateway"],
+            int(settings["GATEWAY_HTTP_PORT"]),
+            work / f"{name}.log",
+            settings | {"GATEWAY_NGINX": str(script)},
+        )
+    )
 
 
 def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[str], count: int) -> None:
@@ -116,7 +154,9 @@ def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[s
         headers = {"Authorization": "Bearer " + tokens[i % len(tokens)]} | job.get("headers", {})
         # In one segment: the backend does not wait for the body, and nginx closes a connection whose body is late.
         client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
-        client.request("POST" if "body" in job else "GET", "/bench/v1" + job.get("path", "/r0/items/1"), job.get("body"), headers)
+        client.request(
+            "POST" if "body" in job else "GET", "/bench/v1" + job.get("path", "/r0/items/1"), job.get("body"), headers
+        )
         client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 0)
         response = client.getresponse()
         body = response.read()
@@ -126,16 +166,21 @@ def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[s
 
 def sign_again(token: str, key: str) -> str:
     """Returns a token with the same claims, signed with HS256."""
-    text: bytes = peers.base64url(json.dumps({"alg": "HS256", "typ": "JWT"}).encode()) + b"." + token.split(".")[1].encode()
+    text: bytes = (
+        peers.base64url(json.dumps({"alg": "HS256", "typ": "JWT"}).encode()) + b"." + token.split(".")[1].encode()
+    )
     return f"{text.decode()}.{peers.base64url(hmac.digest(key.encode(), text, 'sha256')).decode()}"
 
 
-def count_requests(work: pathlib.Path, name: str, server: Any, load: Callable[[http.client.HTTPConnection, int], None], requests: int) -> float:
+def count_requests(
+    work: pathlib.Path, name: str, server: Any, load: Callable[[http.client.HTTPConnection, int], None], requests: int
+) -> float:
     """Returns the server's instructions for one request of the load, and stops the server."""
     pid = (work / f"run-{name}/nginx.pid").read_text().strip()
 
     def control(option: str) -> None:
         subprocess.run(["callgrind_control", option, pid], check=True, capture_output=True)
+
     try:
         client = http.client.HTTPConnection("127.0.0.1", server.port, timeout=START_SECONDS)
         client.connect()
@@ -149,7 +194,9 @@ def count_requests(work: pathlib.Path, name: str, server: Any, load: Callable[[h
     return int(re.findall(r"^totals: (\d+)", (work / f"{name}.callgrind.1").read_text(), re.MULTILINE)[0]) / requests
 
 
-def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0) -> float:
+def count_instructions(
+    work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0
+) -> float:
     folder, _, patch = candidate.partition(",")
     programs = pathlib.Path(folder).resolve()
     job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
@@ -161,10 +208,23 @@ def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: i
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("candidates", nargs="+", metavar="BUILD[,JOB.json]", help="the first is the baseline; @BACKEND@ in a job is the backend's port")
+    parser.add_argument(
+        "candidates",
+        nargs="+",
+        metavar="BUILD[,JOB.json]",
+        help="the first is the baseline; @BACKEND@ in a job is the backend's port",
+    )
     parser.add_argument("--requests", type=int, default=1000)
-    parser.add_argument("--members", type=int, default=0, metavar="N", help="also measure each candidate in a shared gateway with N members")
-    parser.add_argument("--keep", type=pathlib.Path, help="a new folder in which the profiles stay, for callgrind_annotate")
+    parser.add_argument(
+        "--members",
+        type=int,
+        default=0,
+        metavar="N",
+        help="also measure each candidate in a shared gateway with N members",
+    )
+    parser.add_argument(
+        "--keep", type=pathlib.Path, help="a new folder in which the profiles stay, for callgrind_annotate"
+    )
     options = parser.parse_args()
     runs = [(candidate, members) for candidate in options.candidates for members in sorted({0, options.members})]
     with contextlib.ExitStack() as stack:
@@ -172,10 +232,15 @@ def main() -> None:
         work.mkdir(exist_ok=True)
         subprocess.run(["openssl", "genrsa", "-out", work / "key.pem", "2048"], check=True, capture_output=True)
         tokens = [peers.sign(work, sub=f"user-{i}") for i in range(CALLERS)]
-        backend = bench.nginx(work, "backend", "default_type application/json;", f"location / {{ return 200 '{bench.BODY}'; }}")
+        backend = bench.nginx(
+            work, "backend", "default_type application/json;", f"location / {{ return 200 '{bench.BODY}'; }}"
+        )
         stack.callback(backend.stop)
         backend.wait_ready()
-        counts = [count_instructions(work, f"candidate{i}", c, backend.port, tokens, options.requests, n) for i, (c, n) in enumerate(runs)]
+        counts = [
+            count_instructions(work, f"candidate{i}", c, backend.port, tokens, options.requests, n)
+            for i, (c, n) in enumerate(runs)
+        ]
     print("| candidate | instructions for a request | against the first |\n|---|---|---|")
     for (candidate, members), count in zip(runs, counts, strict=True):
         title = f"{candidate}, one of {members} members" if members else candidate

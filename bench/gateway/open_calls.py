@@ -1,4 +1,5 @@
 """The memory of an open call in the gateway and in three plain proxies. Started by `open-calls`."""
+
 import concurrent.futures
 import functools
 import importlib
@@ -31,26 +32,52 @@ def gateway(programs: pathlib.Path, options: Any, values: dict[str, Any]) -> Any
     (folder / "swagger").mkdir(parents=True, exist_ok=True)
     (folder / "swagger/shop.json").write_text(json.dumps(crowd.document(f"http://127.0.0.1:{values['BACKEND']}")))
     (folder / "conf.json").write_text(json.dumps({"version": 2, "api": {"rateLimits": [], "timeoutSeconds": 3600}}))
-    subprocess.run([programs / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
-                   check=True, stdout=subprocess.DEVNULL)
-    return bench.gateway(options.work, programs, name, folder / "contract.json",
-                         env={"GATEWAY_HTTPS_PORT": str(values["TLS"]), "GATEWAY_TLS_DIR": str(options.work)})
+    subprocess.run(
+        [
+            programs / "bin/toolkit",
+            "compile",
+            "--swagger",
+            folder / "swagger",
+            "--conf",
+            folder / "conf.json",
+            "--out",
+            folder,
+        ],
+        check=True,
+        stdout=subprocess.DEVNULL,
+    )
+    return bench.gateway(
+        options.work,
+        programs,
+        name,
+        folder / "contract.json",
+        env={"GATEWAY_HTTPS_PORT": str(values["TLS"]), "GATEWAY_TLS_DIR": str(options.work)},
+    )
 
 
 def nginx(options: Any, values: dict[str, Any]) -> Any:
     conf = peers.write(bench.HERE / "peers/plain-nginx.conf", options.work / "plain-nginx.conf", values)
-    return peers.Peer([bench.NGINX, "-e", "stderr", "-p", options.work, "-c", conf], values["PORT"], options.work / "plain-nginx.log")
+    return peers.Peer(
+        [bench.NGINX, "-e", "stderr", "-p", options.work, "-c", conf], values["PORT"], options.work / "plain-nginx.log"
+    )
 
 
 def haproxy(options: Any, values: dict[str, Any]) -> Any:
     folder = peers.in_root(options, "plain-haproxy", ["plain-haproxy.cfg"], values)
-    return peers.Peer(["chroot", options.root, "/usr/sbin/haproxy", "-db", "-f", "/bench/plain-haproxy/plain-haproxy.cfg"], values["PORT"], folder / "log")
+    return peers.Peer(
+        ["chroot", options.root, "/usr/sbin/haproxy", "-db", "-f", "/bench/plain-haproxy/plain-haproxy.cfg"],
+        values["PORT"],
+        folder / "log",
+    )
 
 
 def envoy(options: Any, values: dict[str, Any]) -> Any:
     conf = peers.write(bench.HERE / "peers/plain-envoy.yaml", options.work / "plain-envoy.yaml", values)
-    return peers.Peer([options.envoy, "--concurrency", "1", "--disable-hot-restart", "-c", conf, "-l", "error"], values["PORT"],
-                      options.work / "plain-envoy.log")
+    return peers.Peer(
+        [options.envoy, "--concurrency", "1", "--disable-hot-restart", "-c", conf, "-l", "error"],
+        values["PORT"],
+        options.work / "plain-envoy.log",
+    )
 
 
 def waiting_calls(is_http2: bool, clients: Any, backend: Any, n: int) -> None:
@@ -62,7 +89,9 @@ def waiting_calls(is_http2: bool, clients: Any, backend: Any, n: int) -> None:
 def websockets(message_bytes: int, clients: Any, _: Any, n: int) -> None:
     admitted = clients.websockets(n)
     if len(admitted) < n:
-        raise SystemExit(f"only {len(admitted)} of {n} WebSockets were admitted: run the benchmark without a memory limit")
+        raise SystemExit(
+            f"only {len(admitted)} of {n} WebSockets were admitted: run the benchmark without a memory limit"
+        )
     for websocket in admitted:
         crowd.echo(websocket, message_bytes)
 
@@ -102,10 +131,14 @@ def measure(options: Any, _: list[Any]) -> str:
     subprocess.run(["openssl", "genrsa", "-out", options.work / "key.pem", "2048"], check=True, capture_output=True)
     candidates: dict[str, Start] = {"This gateway": functools.partial(gateway, options.programs)}
     if old := options.old:
-        candidates[f"gateway {peers.version(f'{old}/bin/gateway', '--version')}"] = functools.partial(gateway, pathlib.Path(old).resolve())
-    candidates |= {f"nginx {peers.version(bench.NGINX, '-v')}": nginx,
-                   f"HAProxy {peers.version('chroot', options.root, '/usr/sbin/haproxy', '-v')}": haproxy,
-                   f"Envoy {peers.version(options.envoy, '--version')}": envoy}
+        candidates[f"gateway {peers.version(f'{old}/bin/gateway', '--version')}"] = functools.partial(
+            gateway, pathlib.Path(old).resolve()
+        )
+    candidates |= {
+        f"nginx {peers.version(bench.NGINX, '-v')}": nginx,
+        f"HAProxy {peers.version('chroot', options.root, '/usr/sbin/haproxy', '-v')}": haproxy,
+        f"Envoy {peers.version(options.envoy, '--version')}": envoy,
+    }
     peers.certificate(options.work)
 
     def row(title: str) -> str:

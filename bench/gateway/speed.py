@@ -1,4 +1,5 @@
 """CPU per request where users are: TLS, HTTP/2, larger responses and new connections. Started by `speed`."""
+
 import functools
 import itertools
 import os
@@ -14,7 +15,9 @@ from usage_reports import UsageReports
 
 
 def http2_load(field: Field, size: int, server: Any, count: int) -> int:
-    output = subprocess.check_output([field.work / "http2_load", str(server.tls), f"{ITEMS}{size}kB", field.tokens, str(count)], text=True)
+    output = subprocess.check_output(
+        [field.work / "http2_load", str(server.tls), f"{ITEMS}{size}kB", field.tokens, str(count)], text=True
+    )
     if output.split() != [str(count), str(count * size * 1000)]:
         raise SystemExit(f"expected {count} responses of {size} kB, but their number and bytes are {output}")
     return count
@@ -32,7 +35,9 @@ def returning_cost(field: Field, replicas: list[Any]) -> float:
     context.set_ecdh_curve("X25519")  # as browsers do
     count, session, before = 200, None, sum(s.cpu_s() for s in replicas)
     for server, header in zip(itertools.cycle(replicas), field.tokens.read_text().splitlines()[:count], strict=False):
-        with context.wrap_socket(socket.create_connection(("127.0.0.1", server.tls)), server_hostname="localhost", session=session) as s:
+        with context.wrap_socket(
+            socket.create_connection(("127.0.0.1", server.tls)), server_hostname="localhost", session=session
+        ) as s:
             s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             s.sendall(f"GET {ITEMS}1 HTTP/1.1\r\nHost: localhost\r\n{header}\r\n\r\n".encode())
             if not s.recv(4096).startswith(b"HTTP/1.1 200"):
@@ -59,7 +64,8 @@ def against_peers(field: Field) -> list[str]:
     rows: list[tuple[str, Callable[[Any], float], list[Any]]] = [
         *[(f"HTTP/2, {size} kB response", functools.partial(http2_cost, field, size), first) for size in (1, 10, 100)],
         ("new connection to a different replica", functools.partial(returning_cost, field), pairs),
-        ("new connection to the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs])]
+        ("new connection to the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs]),
+    ]
     cores = os.sched_getaffinity(0)
     bench.pin(field.servers, field.backend)
     lines = [f"| Workload | apim-operator | {' | '.join(PEERS)} | apim-operator ÷ fastest peer |", "|---" * 6 + "|"]

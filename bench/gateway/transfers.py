@@ -4,6 +4,7 @@
 Needs root, curl, vde-switch and vde-wirefilter. The gateways run in one network namespace. The caller and the backend run
 either there, too, or in a second namespace that is 20 ms of round trip away.
 """
+
 import contextlib
 import http.server
 import json
@@ -19,7 +20,11 @@ ADDRESSES = {"near": "10.89.0.1", "far": "10.89.0.2"}
 BACKEND_PORT = 8000
 ONE_WAY_MS = 10
 # The title, the places of caller and backend, and the size in MiB.
-PATHS = [("no delay", "near", "near", 96), ("20 ms to the caller", "far", "near", 16), ("20 ms to the backend", "near", "far", 16)]
+PATHS = [
+    ("no delay", "near", "near", 96),
+    ("20 ms to the caller", "far", "near", 16),
+    ("20 ms to the backend", "near", "far", 16),
+]
 
 
 class Backend(http.server.BaseHTTPRequestHandler):
@@ -43,11 +48,15 @@ def namespace(place: str) -> str:
 
 
 def run(place: str, *command: str | Path) -> str:
-    return subprocess.run(["ip", "netns", "exec", namespace(place), *command], check=True, stdout=subprocess.PIPE, text=True).stdout
+    return subprocess.run(
+        ["ip", "netns", "exec", namespace(place), *command], check=True, stdout=subprocess.PIPE, text=True
+    ).stdout
 
 
 def start(stack: contextlib.ExitStack, place: str, *command: str | Path) -> None:
-    process = subprocess.Popen(["ip", "netns", "exec", namespace(place), *command], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
+    process = subprocess.Popen(
+        ["ip", "netns", "exec", namespace(place), *command], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL
+    )
     stack.enter_context(process)
     stack.callback(process.terminate)
 
@@ -75,20 +84,46 @@ def network_start(stack: contextlib.ExitStack, work: Path) -> None:
 def gateway_start(stack: contextlib.ExitStack, build: Path, folder: Path, port: int) -> None:
     (folder / "swagger").mkdir(parents=True)
     for place, address in ADDRESSES.items():
-        document = {"openapi": "3.0.0", "info": {"title": place, "version": "1"}, "x-wso2-basePath": f"/{place}", "x-wso2-disable-security": True,
-                    "x-wso2-production-endpoints": {"urls": [f"http://{address}:{BACKEND_PORT}"]}, "paths": {"/file": {"get": {}, "put": {}}}}
+        document = {
+            "openapi": "3.0.0",
+            "info": {"title": place, "version": "1"},
+            "x-wso2-basePath": f"/{place}",
+            "x-wso2-disable-security": True,
+            "x-wso2-production-endpoints": {"urls": [f"http://{address}:{BACKEND_PORT}"]},
+            "paths": {"/file": {"get": {}, "put": {}}},
+        }
         (folder / f"swagger/{place}.json").write_text(json.dumps(document))
     (folder / "conf.json").write_text(json.dumps({"version": 2, "api": {"rateLimits": [], "maxBodySize": "1Gi"}}))
-    run("near", build / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder)
-    settings = {"CONTRACT": folder / "contract.json", "RUN_DIR": folder / "run", "WORKERS": 1, "PRE_STOP_SECONDS": 0,
-                "HTTPS_PORT": port, "HTTP_PORT": port + 1, "METRICS_PORT": port + 2, "TOKEN_PORT": port + 3}
+    run(
+        "near",
+        build / "bin/toolkit",
+        "compile",
+        "--swagger",
+        folder / "swagger",
+        "--conf",
+        folder / "conf.json",
+        "--out",
+        folder,
+    )
+    settings = {
+        "CONTRACT": folder / "contract.json",
+        "RUN_DIR": folder / "run",
+        "WORKERS": 1,
+        "PRE_STOP_SECONDS": 0,
+        "HTTPS_PORT": port,
+        "HTTP_PORT": port + 1,
+        "METRICS_PORT": port + 2,
+        "TOKEN_PORT": port + 3,
+    }
     start(stack, "near", "env", *(f"GATEWAY_{name}={value}" for name, value in settings.items()), build / "bin/gateway")
     for place in ADDRESSES:
         wait_until(f"curl -sf --noproxy '*' 'http://127.0.0.1:{port + 1}/{place}/file?0'")
 
 
 def seconds(caller: str, url: str, options: list[str]) -> float:
-    return float(run(caller, "curl", "-sSfk", "--noproxy", "*", "-o", "/dev/null", "-w", "%{time_total}", *options, url))
+    return float(
+        run(caller, "curl", "-sSfk", "--noproxy", "*", "-o", "/dev/null", "-w", "%{time_total}", *options, url)
+    )
 
 
 def measure(work: Path, ports: list[int], rounds: int) -> None:
@@ -96,7 +131,11 @@ def measure(work: Path, ports: list[int], rounds: int) -> None:
     for title, caller, backend, mib in PATHS:
         with open(work / "upload", "wb") as file:
             file.truncate(mib * MIB)
-        transfers = {"download": ["--http1.1"], "download with HTTP/2": ["--http2"], "upload": ["--http1.1", "-T", file.name]}
+        transfers = {
+            "download": ["--http1.1"],
+            "download with HTTP/2": ["--http2"],
+            "upload": ["--http1.1", "-T", file.name],
+        }
         urls = [f"https://{ADDRESSES['near']}:{port}/{backend}/file?{mib}" for port in ports]
         for name, options in transfers.items():
             times = [[seconds(caller, url, options) for url in urls] for _ in range(rounds)]

@@ -1,4 +1,5 @@
 """A real message bus for the usage reports of measured gateways, which every default installation has on."""
+
 import atexit
 import importlib
 import pathlib
@@ -38,8 +39,12 @@ class UsageReports:
     def variables(self) -> dict[str, str]:
         """Returns the environment of one more gateway."""
         self.metrics_ports.append(bench.free_port())
-        return {"GATEWAY_USAGE_URL": self.bus.url, "GATEWAY_USAGE_API": "bench/bench", "GATEWAY_USAGE_DIR": str(self.folder),
-                "GATEWAY_METRICS_PORT": str(self.metrics_ports[-1])}
+        return {
+            "GATEWAY_USAGE_URL": self.bus.url,
+            "GATEWAY_USAGE_API": "bench/bench",
+            "GATEWAY_USAGE_DIR": str(self.folder),
+            "GATEWAY_METRICS_PORT": str(self.metrics_ports[-1]),
+        }
 
     def await_published(self) -> None:
         """Waits until the bus has the usage of every request, because a gateway that drops reports would look faster."""

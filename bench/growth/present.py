@@ -1,4 +1,5 @@
 """Uses and measures the real programs, on the data that a history has left."""
+
 import collections
 import concurrent.futures
 import csv
@@ -28,7 +29,9 @@ class Present:
     def send(self, person: str, path: str, body: str | None = None, start: threading.Barrier | None = None) -> str:
         headers = {"Cookie": self.history.portal.cookies.get(person, ""), "X-Requested-With": "growth"}
         if body:
-            headers["Content-Type"] = "application/json" if body.startswith("{") else "application/x-www-form-urlencoded"
+            headers["Content-Type"] = (
+                "application/json" if body.startswith("{") else "application/x-www-form-urlencoded"
+            )
         connection = self.programs.portal_connect()
         if start:
             start.wait(PATIENCE_S)
@@ -88,7 +91,10 @@ class Present:
     def rush(self, customers: list[Customer]) -> None:
         """At one moment, these customers revoke their keys, and others request two bills, the page Customers and a token."""
         actions: list[Callable[..., Any]] = [functools.partial(self.key_revoke, c) for c in customers]
-        actions += [functools.partial(self.send, PUBLISHER, f"{SITE}/usage/{month}.csv") for month in sorted(self.history.bills)[-2:]]
+        actions += [
+            functools.partial(self.send, PUBLISHER, f"{SITE}/usage/{month}.csv")
+            for month in sorted(self.history.bills)[-2:]
+        ]
         actions += [self.customers_read, functools.partial(self.token_request, customers[0])]
         start = threading.Barrier(len(actions))
         with concurrent.futures.ThreadPoolExecutor(len(actions)) as pool:

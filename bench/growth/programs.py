@@ -1,4 +1,5 @@
 """Starts the real programs, each in a cgroup with its memory limit."""
+
 import contextlib
 import http.client
 import json
@@ -44,7 +45,11 @@ def responds(port: int, path: str) -> bool:
 
 
 def shipped_mib(manifest: str, container: str) -> int:
-    workloads = (o for o in yaml.safe_load_all((TREE / "deploy" / manifest).read_text()) if o["kind"] in ("Deployment", "StatefulSet"))
+    workloads = (
+        o
+        for o in yaml.safe_load_all((TREE / "deploy" / manifest).read_text())
+        if o["kind"] in ("Deployment", "StatefulSet")
+    )
     found = next(c for o in workloads for c in o["spec"]["template"]["spec"]["containers"] if c["name"] == container)
     return int(found["resources"]["limits"]["memory"].removesuffix("Mi"))
 
@@ -73,7 +78,7 @@ class Bus:
                 self.file.write(b"PONG\r\n")
             elif line.startswith((b"MSG", b"HMSG")):
                 words = line.split()
-                body = self.file.read(int(words[-1]) + 2)[int(words[-2]) if words[0] == b"HMSG" else 0:]
+                body = self.file.read(int(words[-1]) + 2)[int(words[-2]) if words[0] == b"HMSG" else 0 :]
                 return json.loads(body.strip() or "{}")
 
 
@@ -112,8 +117,14 @@ class Programs:
         self.build, self.folder, self.has_limits = build, folder, has_limits
         self.bus_port, self.portal_port, self.gateway_port = free_port(), free_port(), free_port()
         self.portal_url = f"https://127.0.0.1:{self.portal_port}"
-        self.provider_url = f"https://127.0.0.1:{free_port()}"  # people sign in only in the past, so nothing listens there
-        self.environment = os.environ | {"NATS_URL": f"nats://127.0.0.1:{self.bus_port}", "NATS_PASSWORD": PASSWORD, "PORTAL_URL": self.portal_url}
+        self.provider_url = (
+            f"https://127.0.0.1:{free_port()}"  # people sign in only in the past, so nothing listens there
+        )
+        self.environment = os.environ | {
+            "NATS_URL": f"nats://127.0.0.1:{self.bus_port}",
+            "NATS_PASSWORD": PASSWORD,
+            "PORTAL_URL": self.portal_url,
+        }
 
     def write(self, name: str, text: str) -> Path:
         path = self.folder / name
@@ -125,8 +136,13 @@ class Programs:
     def run(self, name: str, mib: int, *command: str | Path, **variables: object) -> Iterator[Program]:
         log = self.folder / f"{name}.log"
         environment = self.environment | {key: str(value) for key, value in variables.items()}
-        with cgroup(name, mib) if self.has_limits else contextlib.nullcontext(list[str]()) as prefix, log.open("wb") as out:
-            process = subprocess.Popen(["setpriv", "--pdeathsig", "TERM", "--", *prefix, *command], env=environment, stdout=out, stderr=out)
+        with (
+            cgroup(name, mib) if self.has_limits else contextlib.nullcontext(list[str]()) as prefix,
+            log.open("wb") as out,
+        ):
+            process = subprocess.Popen(
+                ["setpriv", "--pdeathsig", "TERM", "--", *prefix, *command], env=environment, stdout=out, stderr=out
+            )
             try:
                 yield Program(process)
             except Exception as error:
@@ -141,9 +157,14 @@ class Programs:
         """Runs the bus with its shipped configuration, but without TLS."""
         text = re.sub(r"(?m)^(listen:|http:|\s*include \.\.).*", "", (TREE / "deploy/bus/nats.conf").read_text())
         text = re.sub(r"\$\w+_PASSWORD", PASSWORD, text).replace("store_dir: /data", f"store_dir: {self.folder}/bus")
-        conf = self.write("nats.conf", f"listen: 127.0.0.1:{self.bus_port}\n" + (text if syncs else text.replace(", sync_interval: always", "")))
+        conf = self.write(
+            "nats.conf",
+            f"listen: 127.0.0.1:{self.bus_port}\n" + (text if syncs else text.replace(", sync_interval: always", "")),
+        )
         mib = min(BUS_GOAL_MIB, shipped_mib("controller-artifacts/10-nats.yaml", "nats"))
-        with self.run("bus", mib, TREE / "build/tools/bin/nats-server", "-c", conf, GOGC=40, GOMEMLIMIT=mib * 10**6) as server:
+        with self.run(
+            "bus", mib, TREE / "build/tools/bin/nats-server", "-c", conf, GOGC=40, GOMEMLIMIT=mib * 10**6
+        ) as server:
             wait("the bus", lambda: Bus(self.bus_port, "backup").request("$JS.API.INFO"))
             yield server
 
@@ -151,15 +172,25 @@ class Programs:
         return Bus(self.bus_port, "backup").request(f"$JS.API.STREAM.INFO.{name}")
 
     def streams_create(self, statistics_mib: int | None) -> None:
-        with self.run("watcher", shipped_mib("controller-artifacts/watcher.yaml", "watcher"), self.build / "bin/watcher",
-                      NATS_USER="watcher", POD_NAME="watcher-0", LISTEN_PORT=-1):
+        with self.run(
+            "watcher",
+            shipped_mib("controller-artifacts/watcher.yaml", "watcher"),
+            self.build / "bin/watcher",
+            NATS_USER="watcher",
+            POD_NAME="watcher-0",
+            LISTEN_PORT=-1,
+        ):
             config = wait("the streams", lambda: self.stream("TOTALS").get("config"))
         if statistics_mib:
-            Bus(self.bus_port, "watcher").request("$JS.API.STREAM.UPDATE.TOTALS", json.dumps(config | {"max_bytes": statistics_mib << 20}))
+            Bus(self.bus_port, "watcher").request(
+                "$JS.API.STREAM.UPDATE.TOTALS", json.dumps(config | {"max_bytes": statistics_mib << 20})
+            )
 
     def usage_backlog(self) -> int:
         """Returns the number of usage events that the portal has yet to add up."""
-        cursor = Bus(self.bus_port, "portal-svc").request("$JS.API.DIRECT.GET.TOTALS", '{"last_by_subj": "totals.cursor"}')
+        cursor = Bus(self.bus_port, "portal-svc").request(
+            "$JS.API.DIRECT.GET.TOTALS", '{"last_by_subj": "totals.cursor"}'
+        )
         return int(self.stream("USAGE")["state"]["last_seq"] - cursor.get("after", 0))
 
     def totals_await(self) -> None:
@@ -175,10 +206,19 @@ class Programs:
         text = re.sub(r"(?m)^\s*(listen 8243|include /proc).*", "", (TREE / "portal/server/nginx.conf").read_text())
         text = text.replace("/run/portal", str(run)).replace("listen 9443", f"listen 127.0.0.1:{self.portal_port}")
         conf = self.write("portal/nginx.conf", "user root;\n" + text)
-        with self.run("portal", min(goal_mib, shipped_mib("api-portal/portal.yaml", "portal-svc")), self.build / "bin/portal-svc",
-                      PORTAL_LISTEN=run / "http.sock", LISTEN_PORT=probe, POD_NAME="portal-0", NATS_USER="portal-svc") as service:
+        with self.run(
+            "portal",
+            min(goal_mib, shipped_mib("api-portal/portal.yaml", "portal-svc")),
+            self.build / "bin/portal-svc",
+            PORTAL_LISTEN=run / "http.sock",
+            LISTEN_PORT=probe,
+            POD_NAME="portal-0",
+            NATS_USER="portal-svc",
+        ) as service:
             wait("the portal", lambda: responds(probe, "/readyz") and (run / "tls.crt").exists())
-            with self.run("nginx", shipped_mib("api-portal/portal.yaml", "nginx"), "/usr/sbin/nginx", "-c", conf, "-e", "stderr"):
+            with self.run(
+                "nginx", shipped_mib("api-portal/portal.yaml", "nginx"), "/usr/sbin/nginx", "-c", conf, "-e", "stderr"
+            ):
                 wait("the portal's nginx", self.portal_connect).close()
                 yield service
 
@@ -189,30 +229,77 @@ class Programs:
         return connection
 
     def contract_compile(self) -> None:
-        operation = {"security": [{"keys": list[str]()}], "responses": {"200": {"content": {"application/json": {"example": [1]}}}}}
-        document = self.write("documents/api.json", json.dumps({
-            "openapi": "3.0.0", "info": {"title": "api-0", "version": "v1"}, "x-wso2-basePath": "/api-0",
-            "x-wso2-endpoint-implementation-type": "MOCKED_OAS", "paths": {"/things": {"get": operation}}}))
+        operation = {
+            "security": [{"keys": list[str]()}],
+            "responses": {"200": {"content": {"application/json": {"example": [1]}}}},
+        }
+        document = self.write(
+            "documents/api.json",
+            json.dumps(
+                {
+                    "openapi": "3.0.0",
+                    "info": {"title": "api-0", "version": "v1"},
+                    "x-wso2-basePath": "/api-0",
+                    "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
+                    "paths": {"/things": {"get": operation}},
+                }
+            ),
+        )
         plans = [{plan: {"count": 5000, "unitTime": 1, "timeUnit": "min"}} for plan in PLANS]
-        conf = self.write("conf.json", json.dumps({"securities": [{"name": "keys", "type": "apiKey"}], "policies": {"subscriptionPolicies": plans}}))
-        subprocess.run([self.build / "bin/toolkit", "compile", "--swagger", document.parent, "--conf", conf, "--out", self.folder],
-                       check=True, stdout=subprocess.DEVNULL)
+        conf = self.write(
+            "conf.json",
+            json.dumps(
+                {"securities": [{"name": "keys", "type": "apiKey"}], "policies": {"subscriptionPolicies": plans}}
+            ),
+        )
+        subprocess.run(
+            [self.build / "bin/toolkit", "compile", "--swagger", document.parent, "--conf", conf, "--out", self.folder],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
 
     @contextlib.contextmanager
     def gateway(self, portal_keys: str) -> Iterator[None]:
         """Runs the gateway of the first API. All calls come from one address, which therefore has no budget."""
         self.contract_compile()
-        self.write("credentials/keys.json", json.dumps({"type": "apikey", "entries": [{"validateAllowedAPIs": False, "key": "1" * 64}]}))
+        self.write(
+            "credentials/keys.json",
+            json.dumps({"type": "apikey", "entries": [{"validateAllowedAPIs": False, "key": "1" * 64}]}),
+        )
         self.write("usage/username", "gateway")
         self.write("usage/password", PASSWORD)
-        mib = int(re.findall(r"resourceLimitMemory: (\d+)Mi", (TREE / "deploy/controller-configs/controller_conf.yaml").read_text())[0])
-        settings = {"CONTRACT": self.folder / "contract.json", "MODULE": self.build / "gateway/ngx_http_apim_module.so", "NGINX": "/usr/sbin/nginx",
-                    "BIND": "127.0.0.1", "HTTP_PORT": self.gateway_port, "HTTPS_PORT": free_port(), "METRICS_PORT": free_port(),
-                    "WORKERS": 1, "CLIENT_BUDGET": 0, "PRE_STOP_SECONDS": 0, "USAGE_URL": self.environment["NATS_URL"],
-                    "USAGE_API": "default/api-0", "USAGE_PROGRAM": self.build / "bin/gateway-usage"}
+        mib = int(
+            re.findall(
+                r"resourceLimitMemory: (\d+)Mi", (TREE / "deploy/controller-configs/controller_conf.yaml").read_text()
+            )[0]
+        )
+        settings = {
+            "CONTRACT": self.folder / "contract.json",
+            "MODULE": self.build / "gateway/ngx_http_apim_module.so",
+            "NGINX": "/usr/sbin/nginx",
+            "BIND": "127.0.0.1",
+            "HTTP_PORT": self.gateway_port,
+            "HTTPS_PORT": free_port(),
+            "METRICS_PORT": free_port(),
+            "WORKERS": 1,
+            "CLIENT_BUDGET": 0,
+            "PRE_STOP_SECONDS": 0,
+            "USAGE_URL": self.environment["NATS_URL"],
+            "USAGE_API": "default/api-0",
+            "USAGE_PROGRAM": self.build / "bin/gateway-usage",
+        }
         settings |= {f"{name.upper()}_DIR": self.folder / name for name in ("run", "credentials", "tls", "usage")}
-        with self.run("gateway", mib, self.build / "bin/gateway", API_NAMESPACE="default", API_NAME="api-0", PORTAL_KEYS=portal_keys,
-                      PORTAL_ISSUER=f"{self.portal_url}/oauth2/token", PORTAL_LIVE_URL=f"{self.portal_url}/gateway/live",
-                      PORTAL_CA=(self.folder / "portal/tls.crt").read_text(), **{f"GATEWAY_{name}": value for name, value in settings.items()}):
+        with self.run(
+            "gateway",
+            mib,
+            self.build / "bin/gateway",
+            API_NAMESPACE="default",
+            API_NAME="api-0",
+            PORTAL_KEYS=portal_keys,
+            PORTAL_ISSUER=f"{self.portal_url}/oauth2/token",
+            PORTAL_LIVE_URL=f"{self.portal_url}/gateway/live",
+            PORTAL_CA=(self.folder / "portal/tls.crt").read_text(),
+            **{f"GATEWAY_{name}": value for name, value in settings.items()},
+        ):
             wait("the gateway", lambda: responds(self.gateway_port, "/health"))
             yield

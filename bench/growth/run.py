@@ -5,6 +5,7 @@ usage: run.py BUILD [SIZE...]
 
 Prints a table with a column for each size, and fails if a goal is missed. The size "small" is a test, which judges no times.
 """
+
 import concurrent.futures
 import dataclasses
 import json
@@ -33,7 +34,11 @@ class Size:
     samples: int = 10
 
 
-SIZES = {"small": Size(110, 6, 2, 64, statistics_mib=1, samples=1), "ordinary": Size(1000, 60, 13, 128), "large": Size(10_000, 600, 3, 256)}
+SIZES = {
+    "small": Size(110, 6, 2, 64, statistics_mib=1, samples=1),
+    "ordinary": Size(1000, 60, 13, 128),
+    "large": Size(10_000, 600, 3, 256),
+}
 AT_ONCE = 100
 MAX_DELAY_S, MAX_CPU_GROWTH = 5, 3
 ROWS = {
@@ -41,7 +46,10 @@ ROWS = {
     "admitted": ("Wrong admissions", "{:,}"),
     "locked_out": ("Lock-outs", "{:,}"),
     "misbilled": ("Calls that were lost or billed wrongly", "{:,}"),
-    "portal_mib": ("The portal's peak memory, with 100 revocations at once, two bills and the page Customers", "{} MiB"),
+    "portal_mib": (
+        "The portal's peak memory, with 100 revocations at once, two bills and the page Customers",
+        "{} MiB",
+    ),
     "bus_mib": ("The bus's peak memory", "{} MiB"),
     "delay_s": ("From a revocation to its refusal, at most", "{:.1f} s"),
     "token_ms": ("CPU time of a token", "{:.1f} ms"),
@@ -60,7 +68,13 @@ def cluster_prepare(kube: Kube) -> None:
             kube.request("POST", path, definition)
     for name in ("wso2", "wso2-system"):
         kube.request("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
-    wait("the CRDs", lambda: all(o["status"]["conditions"] and conditions(o).get("Established") == "True" for o in kube.request("GET", path)["items"]))
+    wait(
+        "the CRDs",
+        lambda: all(
+            o["status"]["conditions"] and conditions(o).get("Established") == "True"
+            for o in kube.request("GET", path)["items"]
+        ),
+    )
 
 
 def object_store(kube: Kube, text: str) -> None:
@@ -69,24 +83,39 @@ def object_store(kube: Kube, text: str) -> None:
     metadata = body["metadata"]
     del metadata["uid"], metadata["resourceVersion"]
     group = "/api/v1" if body["apiVersion"] == "v1" else f"/apis/{body['apiVersion']}"
-    kube.request("PATCH", f"{group}/namespaces/{metadata['namespace']}/{body['kind'].lower()}s/{metadata['name']}?fieldManager=portal-svc",
-                 body, "application/apply-patch+yaml")
+    kube.request(
+        "PATCH",
+        f"{group}/namespaces/{metadata['namespace']}/{body['kind'].lower()}s/{metadata['name']}?fieldManager=portal-svc",
+        body,
+        "application/apply-patch+yaml",
+    )
 
 
 def present_measure(present: Present, visitors: list[Customer], samples: int) -> Results:
     history = present.history
     delays: list[float] = []
     with present.programs.gateway(present.send("", "/oauth2/jwks")):
-        results = {"token_ms": present.cpu_ms(present.token_request, history.customers[:50 * samples]),
-                   "customers_ms": present.cpu_ms(lambda _: present.customers_read(), visitors[:5 * samples]),
-                   "subscribers_ms": present.cpu_ms(lambda _: present.subscribers_read(), visitors[:5 * samples])}
+        results = {
+            "token_ms": present.cpu_ms(present.token_request, history.customers[: 50 * samples]),
+            "customers_ms": present.cpu_ms(lambda _: present.customers_read(), visitors[: 5 * samples]),
+            "subscribers_ms": present.cpu_ms(lambda _: present.subscribers_read(), visitors[: 5 * samples]),
+        }
         present.rush(visitors[:AT_ONCE])
-        results["revocation_ms"] = present.cpu_ms(lambda c: delays.append(present.refusal_delay_s(c)), visitors[AT_ONCE:])
-        results["locked_out"] = sum(not present.key_replace(c) for c in visitors) + sum(not present.is_admitted(c) for c in history.customers)
+        results["revocation_ms"] = present.cpu_ms(
+            lambda c: delays.append(present.refusal_delay_s(c)), visitors[AT_ONCE:]
+        )
+        results["locked_out"] = sum(not present.key_replace(c) for c in visitors) + sum(
+            not present.is_admitted(c) for c in history.customers
+        )
         results["admitted"] = sum(present.call(key) != 401 for key in history.revoked_keys)
         present.gateway.close()
-    return results | {"misbilled": present.calls_billed_wrongly(), "revoked": len(history.revoked_keys), "delay_s": max(delays),
-                      "list_kb": len(present.send("", "/gateway/live/v2")) / 1000, "portal_mib": present.service.peak_mib()}
+    return results | {
+        "misbilled": present.calls_billed_wrongly(),
+        "revoked": len(history.revoked_keys),
+        "delay_s": max(delays),
+        "list_kb": len(present.send("", "/gateway/live/v2")) / 1000,
+        "portal_mib": present.service.peak_mib(),
+    }
 
 
 def size_measure(programs: Programs, size: Size) -> Results:
@@ -105,13 +134,26 @@ def size_measure(programs: Programs, size: Size) -> Results:
         list(pool.map(lambda text: object_store(kube, text), objects))
     print("starting the portal", flush=True)
     with programs.bus(syncs=True) as bus, programs.portal(size.portal_mib) as service:
-        return present_measure(Present(history, service), visitors, size.samples) | {"bus_mib": max(bus_mib, bus.peak_mib())}
+        return present_measure(Present(history, service), visitors, size.samples) | {
+            "bus_mib": max(bus_mib, bus.peak_mib())
+        }
 
 
 def size_run(build: str, name: str) -> Results:
     """Runs this program again, under a new API server."""
     with tempfile.TemporaryDirectory() as folder:
-        status = subprocess.call([TREE / "tests/integration/support/with-apiserver.sh", sys.executable, "-B", __file__, "--in", folder, build, name])
+        status = subprocess.call(
+            [
+                TREE / "tests/integration/support/with-apiserver.sh",
+                sys.executable,
+                "-B",
+                __file__,
+                "--in",
+                folder,
+                build,
+                name,
+            ]
+        )
         if status:
             sys.exit(status)
         return dict(json.loads(Path(folder, "results.json").read_text()))
@@ -124,8 +166,14 @@ def goals_missed(results: dict[str, Results]) -> list[str]:
         if name != "small":
             goals["delay_s"] = MAX_DELAY_S
         if name == "large" and "ordinary" in results:
-            goals |= {row: MAX_CPU_GROWTH * results["ordinary"][row] for row in ("token_ms", "customers_ms", "subscribers_ms")}
-        missed += [f"{name}: {ROWS[row][0]}: the goal is {ROWS[row][1].format(goal)}" for row, goal in goals.items() if found[row] > goal]
+            goals |= {
+                row: MAX_CPU_GROWTH * results["ordinary"][row] for row in ("token_ms", "customers_ms", "subscribers_ms")
+            }
+        missed += [
+            f"{name}: {ROWS[row][0]}: the goal is {ROWS[row][1].format(goal)}"
+            for row, goal in goals.items()
+            if found[row] > goal
+        ]
     return missed
 
 

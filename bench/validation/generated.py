@@ -1,4 +1,5 @@
 """generated.py BIN DOCUMENT...: sends requests that schemathesis generates to a gateway that enforces each document."""
+
 import collections
 import contextlib
 import http.server
@@ -66,16 +67,40 @@ def gateway_serve(programs: pathlib.Path, document: Json, backend_port: int) -> 
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         port = free_port()
-        (folder / "api.json").write_text(json.dumps(document | {
-            "x-wso2-basePath": "/api", "x-wso2-disable-security": True, "x-apim-validation": {"requests": "enforce"},
-            "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:{backend_port}"]}}))
-        (folder / "policies.yaml").write_text("subscriptionPolicies: [{Unauthenticated: {count: 1000000, unitTime: 1, timeUnit: min}}]")
-        subprocess.run([programs / "toolkit", "build", folder / "api.json", folder / "out", "--policy", folder / "policies.yaml"],
-                       stdout=subprocess.DEVNULL, check=True)
-        settings = {"MODULE": programs.parent / "gateway/ngx_http_apim_module.so", "BIND": "127.0.0.1", "HTTP_PORT": port,
-                    "HTTPS_PORT": free_port(), "METRICS_PORT": free_port(), "WORKERS": 1, "CLIENT_BUDGET": 0, "PRE_STOP_SECONDS": 0}
-        with subprocess.Popen([programs / "gateway", folder / "out"], stdout=subprocess.DEVNULL,
-                              env=os.environ | {f"GATEWAY_{key}": str(value) for key, value in settings.items()}) as gateway:
+        (folder / "api.json").write_text(
+            json.dumps(
+                document
+                | {
+                    "x-wso2-basePath": "/api",
+                    "x-wso2-disable-security": True,
+                    "x-apim-validation": {"requests": "enforce"},
+                    "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:{backend_port}"]},
+                }
+            )
+        )
+        (folder / "policies.yaml").write_text(
+            "subscriptionPolicies: [{Unauthenticated: {count: 1000000, unitTime: 1, timeUnit: min}}]"
+        )
+        subprocess.run(
+            [programs / "toolkit", "build", folder / "api.json", folder / "out", "--policy", folder / "policies.yaml"],
+            stdout=subprocess.DEVNULL,
+            check=True,
+        )
+        settings = {
+            "MODULE": programs.parent / "gateway/ngx_http_apim_module.so",
+            "BIND": "127.0.0.1",
+            "HTTP_PORT": port,
+            "HTTPS_PORT": free_port(),
+            "METRICS_PORT": free_port(),
+            "WORKERS": 1,
+            "CLIENT_BUDGET": 0,
+            "PRE_STOP_SECONDS": 0,
+        }
+        with subprocess.Popen(
+            [programs / "gateway", folder / "out"],
+            stdout=subprocess.DEVNULL,
+            env=os.environ | {f"GATEWAY_{key}": str(value) for key, value in settings.items()},
+        ) as gateway:
             try:
                 while gateway.poll() is None and not port_is_open(port):
                     time.sleep(0.05)
@@ -93,8 +118,10 @@ def form_is_incomplete(case: Any) -> bool:
     """The client sends nothing for an empty list, and only the keys of an object."""
     if case.media_type != "application/x-www-form-urlencoded" or not isinstance(case.body, dict):
         return False
-    return any(value == [] or any(isinstance(item, dict) for item in (value if isinstance(value, list) else [value]))
-               for value in case.body.values())
+    return any(
+        value == [] or any(isinstance(item, dict) for item in (value if isinstance(value, list) else [value]))
+        for value in case.body.values()
+    )
 
 
 def outcome_of(case: Any, response: Any) -> str:
@@ -116,8 +143,13 @@ def outcome_of(case: Any, response: Any) -> str:
 
 def operation_try(operation: Any, mode: Any, url: str, counts: collections.Counter[str]) -> None:
     @hypothesis.seed(SEED)
-    @hypothesis.settings(max_examples=EXAMPLES, database=None, deadline=None, phases=[hypothesis.Phase.generate],
-                         suppress_health_check=list(hypothesis.HealthCheck))
+    @hypothesis.settings(
+        max_examples=EXAMPLES,
+        database=None,
+        deadline=None,
+        phases=[hypothesis.Phase.generate],
+        suppress_health_check=list(hypothesis.HealthCheck),
+    )
     @hypothesis.given(operation.as_strategy(generation_mode=mode))
     def send(case: Any) -> None:
         response = case.call(base_url=url, allow_redirects=False)
@@ -125,8 +157,11 @@ def operation_try(operation: Any, mode: Any, url: str, counts: collections.Count
         counts[outcome] += 1
         if outcome.isupper():
             request = response.request
-            print(f"{outcome}: {request.method} {request.url[len(url):][:300]} {request.headers.get('Content-Type', '')} {request.body!r:.400}\n"
-                  f"  {getattr(case.meta.phase.data, 'description', '')} {response.status_code} {response.text[:300]}", file=sys.stderr)
+            print(
+                f"{outcome}: {request.method} {request.url[len(url) :][:300]} {request.headers.get('Content-Type', '')} {request.body!r:.400}\n"
+                f"  {getattr(case.meta.phase.data, 'description', '')} {response.status_code} {response.text[:300]}",
+                file=sys.stderr,
+            )
 
     with contextlib.suppress(hypothesis.errors.Unsatisfiable):  # the operation has no invalid request
         send()
@@ -136,19 +171,39 @@ def main() -> int:
     programs = pathlib.Path(sys.argv[1]).resolve()
     backend = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Backend)
     threading.Thread(target=backend.serve_forever, daemon=True).start()
-    columns = ("valid, arrived", "path refused", "form incomplete", "VALID, REFUSED", "invalid, refused", "INVALID, ARRIVED")
+    columns = (
+        "valid, arrived",
+        "path refused",
+        "form incomplete",
+        "VALID, REFUSED",
+        "invalid, refused",
+        "INVALID, ARRIVED",
+    )
     failures = 0
-    print("| Document | Operations | " + " | ".join(c.capitalize() for c in columns) + " |\n" + "|---" * (2 + len(columns)) + "|")
+    print(
+        "| Document | Operations | "
+        + " | ".join(c.capitalize() for c in columns)
+        + " |\n"
+        + "|---" * (2 + len(columns))
+        + "|"
+    )
     for path in map(pathlib.Path, sys.argv[2:]):
         document = document_read(path)
         config = schemathesis.Config.from_dict({"generation": {"allow-extra-parameters": False}})
-        operations = [result.ok() for result in schemathesis.openapi.from_dict(document, config=config).get_all_operations()]
+        operations = [
+            result.ok() for result in schemathesis.openapi.from_dict(document, config=config).get_all_operations()
+        ]
         counts: collections.Counter[str] = collections.Counter()
         with gateway_serve(programs, document, backend.server_port) as url:
             for operation in operations:
                 for mode in schemathesis.GenerationMode:
                     operation_try(operation, mode, url, counts)
-        print(f"| {document['info']['title']} | {len(operations)} | " + " | ".join(f"{counts[c]:,}" for c in columns) + " |", flush=True)
+        print(
+            f"| {document['info']['title']} | {len(operations)} | "
+            + " | ".join(f"{counts[c]:,}" for c in columns)
+            + " |",
+            flush=True,
+        )
         failures += sum(counts[c] for c in columns if c.isupper())
     return int(failures > 0)
 

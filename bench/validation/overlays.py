@@ -4,6 +4,7 @@
 CTS is cts.json of jsonpath-standard/jsonpath-compliance-test-suite, and SETS the folder compliant-sets of OAI/Overlay-Specification.
 Each selector removes its values, so their order is not checked.
 """
+
 import ast
 import json
 import re
@@ -57,7 +58,10 @@ def main() -> int:
     if len(sys.argv) != 3:
         sys.exit(__doc__)
     with tempfile.TemporaryDirectory() as folder:
-        results = [(test["name"], selector_passes(Path(folder), test)) for test in json.loads(Path(sys.argv[1]).read_text())["tests"]]
+        results = [
+            (test["name"], selector_passes(Path(folder), test))
+            for test in json.loads(Path(sys.argv[1]).read_text())["tests"]
+        ]
         results += [(case.name, set_passes(Path(folder), case)) for case in sorted(Path(sys.argv[2]).iterdir())]
     failed = [name for name, passes in results if not passes]
     print(*failed, f"{len(results) - len(failed)} of {len(results)} pass", sep="\n")

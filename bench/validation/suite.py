@@ -1,4 +1,5 @@
 """The required tests of the JSON Schema Test Suite: draft 4 as OpenAPI 3.0, and 2020-12 as OpenAPI 3.1."""
+
 import collections
 import json
 import pathlib
@@ -26,8 +27,14 @@ def objects(value: Any, base: str = ROOT_ID) -> Iterator[tuple[Json, str]]:
 def is_remote(schema: Any) -> bool:
     own = {base for _, base in objects(schema)}
     for part, base in objects(schema):
-        targets = [part[key] for key in ("$ref", "$dynamicRef") if isinstance(part.get(key), str) and not part[key].startswith("#")]
-        if "localhost" in part.get("$schema", "") or any(urldefrag(urljoin(base, target)).url not in own for target in targets):
+        targets = [
+            part[key]
+            for key in ("$ref", "$dynamicRef")
+            if isinstance(part.get(key), str) and not part[key].startswith("#")
+        ]
+        if "localhost" in part.get("$schema", "") or any(
+            urldefrag(urljoin(base, target)).url not in own for target in targets
+        ):
             return True
     return False
 
@@ -56,10 +63,16 @@ def run(product: Product, folder: pathlib.Path) -> collections.Counter[str]:
             if file.stem == "refRemote" or is_remote(schema) or (is_30 and is_beyond_openapi_30(schema)):
                 counts["skipped"] += len(tests)
             elif product.compile(document_text(schema, is_30)):
-                counts["schemas with `\\u0000`" if "\\u0000" in json.dumps(schema) else f"refused in {file.name}"] += len(tests)
+                counts["schemas with `\\u0000`" if "\\u0000" in json.dumps(schema) else f"refused in {file.name}"] += (
+                    len(tests)
+                )
             else:
                 results = product.run_engine(lines="".join(json.dumps(test["data"]) + "\n" for test in tests))
                 for test, is_valid in zip(tests, results, strict=True):
-                    cause = "formats that are asserted" if file.stem == "format" and not is_valid else f"wrong in {file.name}"
+                    cause = (
+                        "formats that are asserted"
+                        if file.stem == "format" and not is_valid
+                        else f"wrong in {file.name}"
+                    )
                     counts["passed" if is_valid == test["valid"] else cause] += 1
     return counts

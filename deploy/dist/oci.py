@@ -6,6 +6,7 @@ building them needs no container and no privileges. The result does not depend o
 
 The output lists the parts of the image in the order in which a registry accepts them, as lines "NAME KIND DIGEST MEDIATYPE".
 """
+
 import gzip
 import hashlib
 import io

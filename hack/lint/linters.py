@@ -52,7 +52,9 @@ def clang_tidy(request: Request) -> Iterator[Check]:
             options.append("--checks=-clang-analyzer-*")
         # Elsewhere, each function gets the budget of the shallow mode, because the default takes three times as long.
         budget = shlex.split("-Xclang -analyzer-config -Xclang max-nodes=75000")
-        yield Check(file.removesuffix(".c"), ["clang-tidy", *options, file, "--", *budget, *flags], [".clang-tidy", *read])
+        yield Check(
+            file.removesuffix(".c"), ["clang-tidy", *options, file, "--", *budget, *flags], [".clang-tidy", *read]
+        )
 
 
 def shellcheck(request: Request) -> Iterator[Check]:

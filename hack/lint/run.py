@@ -48,7 +48,9 @@ def inputs_are_unchanged(check: Check) -> bool:
 
 def check_run(name: str, check: Check, entry: Path | None) -> bool:
     """Runs a check and prints its result. A success is stored as the file entry, unless an input was edited meanwhile."""
-    result = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    result = subprocess.run(
+        check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace"
+    )
     if result.returncode != 0:
         print(f"{result.stdout}\nnot ok - {name}: exit status {result.returncode}\n", end="", flush=True)
         return False

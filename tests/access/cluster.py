@@ -1,4 +1,5 @@
 """Applies manifests, and plays the parts that neither installation has: builder-svc, Kubernetes' controllers and the kubelet."""
+
 import base64
 import hashlib
 import json
@@ -23,16 +24,20 @@ def openapi(document, base_path, binds_scope=True):
     flow = {"tokenUrl": "https://portal.example/token", "scopes": {document.scope: "administration"}}
     if binds_scope and document.admins != "all":
         flow["x-scopes-bindings"] = {document.scope: document.admins}
-    return json.dumps({
-        "openapi": "3.0.3",
-        "info": {"title": document.title, "version": document.version},
-        "x-wso2-basePath": base_path,
-        "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
-        "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
-        "paths": {"/me": {"get": {"responses": responses}},
-                  "/status": {"get": {"x-wso2-disable-security": True, "responses": responses}},
-                  "/admin": {"get": {"security": [{"oauth": [document.scope]}], "responses": responses}}},
-    })
+    return json.dumps(
+        {
+            "openapi": "3.0.3",
+            "info": {"title": document.title, "version": document.version},
+            "x-wso2-basePath": base_path,
+            "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
+            "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
+            "paths": {
+                "/me": {"get": {"responses": responses}},
+                "/status": {"get": {"x-wso2-disable-security": True, "responses": responses}},
+                "/admin": {"get": {"security": [{"oauth": [document.scope]}], "responses": responses}},
+            },
+        }
+    )
 
 
 def audience_fields(audience):
@@ -51,7 +56,9 @@ def require_ready(body):
 
 
 def portal_variables(pod_spec):
-    return {v["name"]: v["value"] for v in pod_spec["containers"][0]["env"] if v["name"].startswith(("PORTAL_", "API_"))}
+    return {
+        v["name"]: v["value"] for v in pod_spec["containers"][0]["env"] if v["name"].startswith(("PORTAL_", "API_"))
+    }
 
 
 class Cluster:
@@ -62,10 +69,24 @@ class Cluster:
         self.securities = set()
         self.documents = {}  # the texts in each API's image
         self.pods = {}
-        self.apply("ConfigMap", SYSTEM, "controller-config", data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"})
-        self.apply("ConfigMap", PORTAL, "portal-people",
-                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers", "admins": "admins",
-                         "namespacePublishers": "team=prod"})
+        self.apply(
+            "ConfigMap",
+            SYSTEM,
+            "controller-config",
+            data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"},
+        )
+        self.apply(
+            "ConfigMap",
+            PORTAL,
+            "portal-people",
+            data={
+                "issuer": installation.provider_url,
+                "clientId": "portal",
+                "publishers": "publishers",
+                "admins": "admins",
+                "namespacePublishers": "team=prod",
+            },
+        )
         self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
 
     def apply(self, kind, namespace, name, **fields):
@@ -73,7 +94,8 @@ class Cluster:
             body = self.installation.get(kind, namespace, name) or {
                 "apiVersion": "v1" if "data" in fields else "wso2.com/v1alpha1",
                 "kind": kind,
-                "metadata": {"namespace": namespace, "name": name}}
+                "metadata": {"namespace": namespace, "name": name},
+            }
             self.installation.put(body | fields)
 
         self.installation.eventually(write)
@@ -93,7 +115,9 @@ class Cluster:
             spec["deny"] = [{"claim": "client_id", "values": denied}]
         self.apply("Secret", namespace, "login", data=self.installation.get("Secret", PORTAL, "wso2apim-admin")["data"])
         self.apply("Security", namespace, name, spec=spec)
-        self.installation.reconcile_until("Security", namespace, name, lambda: require_ready(self.installation.get("Security", namespace, name)))
+        self.installation.reconcile_until(
+            "Security", namespace, name, lambda: require_ready(self.installation.get("Security", namespace, name))
+        )
         self.securities.add((namespace, name))
 
     def base_path(self, _api, document):
@@ -117,7 +141,10 @@ class Cluster:
 
     def texts_of(self, api, manifest):
         """Returns the documents by ConfigMap. Those are named by their content, as with kustomize, so the API's generation shows each edit."""
-        documents = [openapi(document, self.base_path(api, document), not manifest.scope_group) for document in manifest.documents]
+        documents = [
+            openapi(document, self.base_path(api, document), not manifest.scope_group)
+            for document in manifest.documents
+        ]
         return {f"{api.split('/')[1]}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in documents}
 
     def apply_api(self, api, manifest, **fields):
@@ -130,12 +157,27 @@ class Cluster:
             self.apply("ConfigMap", namespace, config_map, data={"openapi.json": text})
         self.documents[api] = texts
         # The category tells the test which API an entry of the portal belongs to.
-        portal = {"category": api, "state": manifest.state, "approval": manifest.approval, **audience_fields(manifest.audience),
-                  "plans": [{"name": plan} for plan in PLANS]}
+        portal = {
+            "category": api,
+            "state": manifest.state,
+            "approval": manifest.approval,
+            **audience_fields(manifest.audience),
+            "plans": [{"name": plan} for plan in PLANS],
+        }
         if manifest.scope_group:
             portal["scopeGroups"] = {scope: [group] for scope, group in manifest.scope_groups.items()}
-        self.apply("API", namespace, name, spec={
-            "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal} | fields)
+        self.apply(
+            "API",
+            namespace,
+            name,
+            spec={
+                "replicas": 1,
+                "definition": {"swaggerConfigmapNames": list(texts)},
+                "security": list(manifest.securities),
+                "portal": portal,
+            }
+            | fields,
+        )
 
     def delete(self, api):
         self.delete_api(api)
@@ -165,20 +207,35 @@ class Cluster:
         if "apim.wso2.com/build" not in annotations:  # a rollback needs no build
             return
         request = json.loads(annotations["apim.wso2.com/build"])
-        result = json.dumps({"state": "ready", "inputHash": request["inputHash"], "force": "", "image": request["image"],
-                             "digest": f"sha256:{request['inputHash']}", "source": "build"})
+        result = json.dumps(
+            {
+                "state": "ready",
+                "inputHash": request["inputHash"],
+                "force": "",
+                "image": request["image"],
+                "digest": f"sha256:{request['inputHash']}",
+                "source": "build",
+            }
+        )
         if annotations.get("apim.wso2.com/build-result") != result:
             annotations["apim.wso2.com/build-result"] = result
             self.installation.put(record)
 
     def finish_deployment(self, namespace, name):
         deployment = self.installation.get("Deployment", namespace, name)
-        if not deployment or deployment.get("status", {}).get("observedGeneration") == deployment["metadata"]["generation"]:
+        if (
+            not deployment
+            or deployment.get("status", {}).get("observedGeneration") == deployment["metadata"]["generation"]
+        ):
             return
         deployment["status"] = {
             "observedGeneration": deployment["metadata"]["generation"],
-            "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1, "availableReplicas": 1,
-            "conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}]}
+            "replicas": 1,
+            "updatedReplicas": 1,
+            "readyReplicas": 1,
+            "availableReplicas": 1,
+            "conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}],
+        }
         self.installation.put_status(deployment)
 
     def volume_files(self, namespace, volume):
@@ -202,10 +259,12 @@ class Cluster:
         spec = self.installation.get("Deployment", namespace, name)["spec"]["template"]["spec"]
         volumes = {volume["name"]: volume for volume in spec["volumes"]}
         stage = self.volume_files(namespace, volumes["stage"])
-        pod = {"documents": self.documents[api],
-               "stage": stage.get("candidate") or stage["conf"],
-               "credentials": self.volume_files(namespace, volumes["credentials"]),
-               "variables": portal_variables(spec)}
+        pod = {
+            "documents": self.documents[api],
+            "stage": stage.get("candidate") or stage["conf"],
+            "credentials": self.volume_files(namespace, volumes["credentials"]),
+            "variables": portal_variables(spec),
+        }
         self.start_gateway(api, pod)
 
     def start_gateway(self, api, pod):

@@ -1,4 +1,5 @@
 """One history: the product and the model side by side, and their comparison after each step."""
+
 from dataclasses import dataclass
 
 from cluster import PORTAL, Cluster, Failure
@@ -16,6 +17,7 @@ OPERATIONS = ("/me", "/admin")  # those that are not open
 @dataclass(eq=False, repr=False)
 class Caller:
     """The holder of a credential, without what the model knows about it."""
+
     description: str
     headers: dict
     owner: str = None
@@ -75,7 +77,9 @@ class History:
         application = self.model.applications[name] = Application(person, PEOPLE[person][0])
         fields = {"name": name, "tokenType": "JWT" if application.token_kind == "jwt" else "OAUTH"}
         self.ids[application] = self.portal.ask(person, "POST", f"{STORE}/applications", fields)["applicationId"]
-        key = self.portal.ask(person, "POST", f"{SITE}/applications/{self.ids[application]}/keys", {"keyType": "PRODUCTION"})
+        key = self.portal.ask(
+            person, "POST", f"{SITE}/applications/{self.ids[application]}/keys", {"keyType": "PRODUCTION"}
+        )
         self.clients[application] = {"client_id": key["consumerKey"], "client_secret": key["consumerSecret"]}
 
     def wait(self, seconds):
@@ -96,15 +100,26 @@ class History:
             path = f"{STORE}/applications/{self.ids[application]}/api-keys/PRODUCTION/generate"
             self.texts[credential] = self.portal.ask(application.owner, "POST", path, fields)["apikey"]
         else:
-            form = {"grant_type": "client_credentials", "scope": "admin", "validity_period": str(lifetime), **self.clients[application]}
+            form = {
+                "grant_type": "client_credentials",
+                "scope": "admin",
+                "validity_period": str(lifetime),
+                **self.clients[application],
+            }
             if credential.only:
                 form["resource"] = f"urn:uuid:{self.ids[credential.only]}"
             self.texts[credential] = self.portal.ask(None, "POST", "/oauth2/token", form=form)["access_token"]
         self.model.record_issued(credential)
         text = self.texts[credential]
         headers = {"api_key": text} if credential.kind == "key" else {"authorization": f"Bearer {text}"}
-        self.callers[credential] = Caller(f"{application.owner}'s {credential.kind} from step {len(self.steps)}", headers,
-                                          application.owner, self.ids[application], lifetime < DAY, credential.kind == "opaque")
+        self.callers[credential] = Caller(
+            f"{application.owner}'s {credential.kind} from step {len(self.steps)}",
+            headers,
+            application.owner,
+            self.ids[application],
+            lifetime < DAY,
+            credential.kind == "opaque",
+        )
 
     def keep(self, credential):
         """Adds a credential to those that call after every step. The oldest, the newest and spared ones stay longest."""
@@ -122,8 +137,11 @@ class History:
                 continue
             for kind in (application.token_kind, "key"):
                 new = self.model.credential(application, kind, DAY)
-                is_repeat = any((old.kind, old.covers, old.has_admin) == (kind, new.covers, new.has_admin)
-                                for old in application.credentials if not old.is_revoked and old.expires > self.model.now)
+                is_repeat = any(
+                    (old.kind, old.covers, old.has_admin) == (kind, new.covers, new.has_admin)
+                    for old in application.credentials
+                    if not old.is_revoked and old.expires > self.model.now
+                )
                 if new.covers and not is_repeat:
                     self.issue(new)
                     self.keep(new)
@@ -146,21 +164,39 @@ class History:
         return [self.results[caller, api, path] for caller in callers]
 
     def read_catalogs(self):
-        return {person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"] for person in (PUBLISHER, TEAM_PUBLISHER, None, *self.people_concerned())}
+        return {
+            person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"]
+            for person in (PUBLISHER, TEAM_PUBLISHER, None, *self.people_concerned())
+        }
 
     def read_document(self, item):
         settings = self.portal.ask(PUBLISHER, "GET", f"{SITE}/apis/{item['id']}/settings")
         visibility, roles = settings["audience"]["visibility"], settings["audience"]["roles"]
         audience = (",".join(roles) or NOBODY) if visibility == "roles" else visibility
         subscriptions = self.portal.ask(PUBLISHER, "GET", f"{PUBLISHING}/subscriptions", apiId=item["id"])["list"]
-        return Shown(item["id"], (item["title"], item["version"]), {"state": item["state"], "audience": audience, "approval": settings["approval"]},
-                     {s["applicationInfo"]["applicationId"]: s["subscriptionStatus"] for s in subscriptions})
+        return Shown(
+            item["id"],
+            (item["title"], item["version"]),
+            {"state": item["state"], "audience": audience, "approval": settings["approval"]},
+            {s["applicationInfo"]["applicationId"]: s["subscriptionStatus"] for s in subscriptions},
+        )
 
     def observe(self, lists):
-        now = Observation(dict(self.model.manifests), catalogs={person: {item["id"] for item in listed} for person, listed in lists.items()})
+        now = Observation(
+            dict(self.model.manifests),
+            catalogs={person: {item["id"] for item in listed} for person, listed in lists.items()},
+        )
         now.imports = {item["id"] for item in lists[PUBLISHER] if not item["hasGateway"]}
-        now.documents = {(item["category"], item["context"]): self.read_document(item) for item in lists[PUBLISHER] if item["hasGateway"]}
-        deployed = {(api, self.cluster.base_path(api, d)): d.name for api, manifest in now.manifests.items() for d in manifest.documents}
+        now.documents = {
+            (item["category"], item["context"]): self.read_document(item)
+            for item in lists[PUBLISHER]
+            if item["hasGateway"]
+        }
+        deployed = {
+            (api, self.cluster.base_path(api, d)): d.name
+            for api, manifest in now.manifests.items()
+            for d in manifest.documents
+        }
         if {place: shown.name for place, shown in now.documents.items()} != deployed:
             raise Failure("not listed", f"the portal lists {now.documents} instead of {deployed}")
         return self.observe_calls(now, [])
@@ -177,6 +213,7 @@ class History:
 
     def compare(self, step):
         """Checks the promises first, so that a broken one is reported as such whatever the model says."""
+
         def check():
             lists = self.read_catalogs()
             now = self.observe(lists)
@@ -211,7 +248,9 @@ class History:
             if details.get("digest") != digest:
                 raise Failure("outdated", label(entry))
             for application, subscription in self.model.subscribers(entry):
-                stored = self.installation.get("PortalApplication", PORTAL, self.ids[application])["spec"]["subscriptions"]
+                stored = self.installation.get("PortalApplication", PORTAL, self.ids[application])["spec"][
+                    "subscriptions"
+                ]
                 if any(s["id"] == self.ids[subscription] and s.get("provisional") for s in stored):
                     raise Failure("not reviewed", f"{application.owner}'s subscription to {label(entry)}")
 
@@ -230,7 +269,10 @@ class History:
             elif entry not in ids and actual not in ids.values():
                 ids[entry] = actual
             if actual != ids.get(entry):
-                raise Failure("wrong ID", f"{label(entry)} has {'that of another entry' if actual in ids.values() else 'a new one'}")
+                raise Failure(
+                    "wrong ID",
+                    f"{label(entry)} has {'that of another entry' if actual in ids.values() else 'a new one'}",
+                )
         return ids
 
     def compare_catalogs(self, lists, now):
@@ -257,16 +299,31 @@ class History:
         callers = [STRANGER, *(self.callers[c] for c in credentials)]
         outcomes = []
         for entry in model.running(api):
-            expected = {operation: ["no credential", *(model.refusal(c, entry, operation == "/admin") for c in credentials)] for operation in OPERATIONS}
+            expected = {
+                operation: ["no credential", *(model.refusal(c, entry, operation == "/admin") for c in credentials)]
+                for operation in OPERATIONS
+            }
             for operation, refusals in (expected | {"/status": [None] * len(callers)}).items():
                 results = self.call(api, self.cluster.base_path(api, entry.document) + operation, callers)
-                for credential, caller, refusal, (status, plan) in zip([None, *credentials], callers, refusals, results, strict=True):
+                for credential, caller, refusal, (status, plan) in zip(
+                    [None, *credentials], callers, refusals, results, strict=True
+                ):
                     if status not in ((401, 403) if refusal else (200,)):
-                        raise Failure(f"not refused ({refusal})" if refusal else "locked out", f"{caller} gets {status} from {label(entry)}{operation}")
+                        raise Failure(
+                            f"not refused ({refusal})" if refusal else "locked out",
+                            f"{caller} gets {status} from {label(entry)}{operation}",
+                        )
                     if operation in OPERATIONS and not refusal and credential.was_spared_at(entry):
                         outcomes.append("admitted: spared key with a new subscription")
-                        if self.installation.has_simulated_clock and plan != credential.application.subscription(entry).plan:
+                        if (
+                            self.installation.has_simulated_clock
+                            and plan != credential.application.subscription(entry).plan
+                        ):
                             raise Failure("wrong plan", f"{caller} has the plan {plan} at {label(entry)}")
                     elif operation in OPERATIONS:
-                        outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}")
+                        outcomes.append(
+                            f"refused: {refusal}"
+                            if refusal
+                            else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}"
+                        )
         self.counts.update(outcomes)

@@ -2,6 +2,7 @@
 
 The twin has the same titles, operations and Securities, but it is hidden from the portal, so nobody subscribes to it.
 """
+
 import gzip
 from copy import copy
 
@@ -17,7 +18,9 @@ def twin_of(api):
 
 
 def files_of(member, files):
-    return {name.removeprefix(f"{member}_"): content for name, content in files.items() if name.startswith(f"{member}_")}
+    return {
+        name.removeprefix(f"{member}_"): content for name, content in files.items() if name.startswith(f"{member}_")
+    }
 
 
 class SharedCluster(Cluster):
@@ -34,7 +37,12 @@ class SharedCluster(Cluster):
         self.roll_out(api)
 
     def apply_rollback(self, api, newest, digest):
-        self.apply_api(twin_of(api), newest, sharedGateway=GATEWAY, rollbackTo=self.history(twin_of(api))[self.history(api).index(digest)])
+        self.apply_api(
+            twin_of(api),
+            newest,
+            sharedGateway=GATEWAY,
+            rollbackTo=self.history(twin_of(api))[self.history(api).index(digest)],
+        )
         self.apply_api(api, newest, sharedGateway=GATEWAY, rollbackTo=digest)
 
     def delete(self, api):
@@ -57,7 +65,9 @@ class SharedCluster(Cluster):
 
     def call(self, api, paths, callers):
         namespace = api.split("/")[0]
-        return self.installation.call_members([member for member in self.pods if member.startswith(f"{namespace}/")], paths, callers)
+        return self.installation.call_members(
+            [member for member in self.pods if member.startswith(f"{namespace}/")], paths, callers
+        )
 
     def update_gateway(self, namespace):
         """Reconciles the SharedGateway, lets its pod load the packs, and stores the pod's reports for api-svc."""
@@ -80,11 +90,18 @@ class SharedCluster(Cluster):
             files = files_of(member, releases)
             prefix = "candidate." if "candidate" in files else ""
             revisions[member] = files[f"{prefix}revision"].decode()
-            self.start_gateway(f"{namespace}/{member}", {
-                "bundle": gzip.decompress(files["bundle." + files[f"{prefix}documents.sha256"].decode()]).decode(),
-                "stage": (files.get("candidate") or files["conf"]).decode(),
-                "credentials": {name: content.decode() for name, content in (files_of("", access) | files_of(member, access)).items()},
-                "variables": portal_variables(spec) | {"API_NAME": member}})
+            self.start_gateway(
+                f"{namespace}/{member}",
+                {
+                    "bundle": gzip.decompress(files["bundle." + files[f"{prefix}documents.sha256"].decode()]).decode(),
+                    "stage": (files.get("candidate") or files["conf"]).decode(),
+                    "credentials": {
+                        name: content.decode()
+                        for name, content in (files_of("", access) | files_of(member, access)).items()
+                    },
+                    "variables": portal_variables(spec) | {"API_NAME": member},
+                },
+            )
         for api in list(self.pods):
             if api.startswith(f"{namespace}/") and api.split("/")[1] not in revisions:
                 self.stop_gateway(api)
@@ -99,5 +116,7 @@ class MemberHistory(History):
         super().compare_calls(api, credentials)
         model = copy(self.model)
         model.manifests = {twin_of(api): self.model.manifests[api]}
-        model.entries = [Entry(entry.document, DEFAULTS, twin_of(api), is_running=True) for entry in self.model.running(api)]
+        model.entries = [
+            Entry(entry.document, DEFAULTS, twin_of(api), is_running=True) for entry in self.model.running(api)
+        ]
         self.compare_calls_with(model, twin_of(api), credentials)

@@ -1,4 +1,5 @@
 """The rules of docs/concepts/access.md. This file imports nothing from the product, and never sees its responses."""
+
 from dataclasses import dataclass, field, replace
 
 CLOCK_SKEW = 60
@@ -39,6 +40,7 @@ class Manifest:
 @dataclass
 class Image:
     """An entry of an API's history."""
+
     manifest: Manifest  # with which it was last rolled out
     scope_groups: dict  # those that were last set for each of its scopes
 
@@ -70,6 +72,7 @@ def stricter(one, other):
 @dataclass(eq=False)
 class Entry:
     """What the portal lists: a document of an API, an import, or both after a join."""
+
     document: Document
     declared: dict  # state, audience and approval, as the manifest or the import has them
     api: str = None
@@ -130,7 +133,9 @@ class Application:
     token_kind: str  # jwt or opaque
     subscriptions: list = field(default_factory=list)
     credentials: list = field(default_factory=list)
-    admin_at: set = field(default_factory=set)  # the entries at which its tokens have had the scope admin, since all were last revoked
+    admin_at: set = field(
+        default_factory=set
+    )  # the entries at which its tokens have had the scope admin, since all were last revoked
 
     def revoke_tokens(self):
         self.admin_at = set()
@@ -152,7 +157,9 @@ class Credential:
     has_admin: bool
     is_revoked: bool = False
     is_forgotten: bool = False  # a restore has removed this key from its application
-    spared: dict = field(default_factory=dict)  # like covers, for each entry at which this key has outlasted a subscription
+    spared: dict = field(
+        default_factory=dict
+    )  # like covers, for each entry at which this key has outlasted a subscription
 
     def was_spared_at(self, entry):
         return entry in self.spared or entry.imported in self.spared
@@ -181,7 +188,9 @@ class Model:
         return person is not None and (audience == "signedIn" or audience in self.groups[person])
 
     def publishes(self, person, entry):
-        return person == PUBLISHER or (entry.is_of_team and "team" in self.groups.get(person, ()) and person not in self.suspended)
+        return person == PUBLISHER or (
+            entry.is_of_team and "team" in self.groups.get(person, ()) and person not in self.suspended
+        )
 
     def may_see(self, person, entry):
         if person in self.suspended:
@@ -194,12 +203,20 @@ class Model:
     # ---- who may call an operation ----
 
     def usable_subscriptions(self, application, only):
-        return [s for s in application.subscriptions
-                if s.status == "active" and only in (None, s.entry, s.entry.imported)
-                and s.entry.is_listed and not s.entry.is_removed and s.entry.state != "RETIRED"]
+        return [
+            s
+            for s in application.subscriptions
+            if s.status == "active"
+            and only in (None, s.entry, s.entry.imported)
+            and s.entry.is_listed
+            and not s.entry.is_removed
+            and s.entry.state != "RETIRED"
+        ]
 
     def grants_admin(self, application, subscriptions):
-        restrictions = {s.entry.document.admins for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"}
+        restrictions = {
+            s.entry.document.admins for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"
+        }
         return bool(restrictions) and restrictions <= {"all", *self.groups[application.owner]}
 
     def record_issued(self, credential):
@@ -210,7 +227,10 @@ class Model:
         """An application loses its tokens when it may no longer have a scope that one of them got. Its API keys have no scopes."""
         for application in self.applications.values():
             allowed = {"all", *self.groups[application.owner]}
-            if any(e.is_running and e.document.scope == "admin" and e.document.admins not in allowed for e in application.admin_at):
+            if any(
+                e.is_running and e.document.scope == "admin" and e.document.admins not in allowed
+                for e in application.admin_at
+            ):
                 application.revoke_tokens()
 
     def credential(self, application, kind, lifetime, only=None):
@@ -261,7 +281,9 @@ class Model:
             is_covered = subscription in usable
             has_admin = credential.has_admin and self.grants_admin(application, usable)
         else:
-            is_covered = credential.covers.get(subscription) in entry.names or credential.spared.get(entry) in entry.names
+            is_covered = (
+                credential.covers.get(subscription) in entry.names or credential.spared.get(entry) in entry.names
+            )
             is_to_import = subscription.is_through_import or (entry.is_edited and not entry.imported)
             is_covered |= is_to_import and bool(entry.names & set(credential.unbound.values()))
             has_admin = credential.has_admin
@@ -276,7 +298,10 @@ class Model:
 
     def needs_approval(self, owner, entry):
         blocked = {a.owner for a, s in self.subscribers(entry) if s.status == "blocked"}
-        return entry.setting("approval") or owner in blocked | entry.blocked_owners | (entry.imported or entry).blocked_owners
+        return (
+            entry.setting("approval")
+            or owner in blocked | entry.blocked_owners | (entry.imported or entry).blocked_owners
+        )
 
     def subscribe(self, application, entry):
         """Returns the new subscription, or None if the portal must refuse it."""
@@ -380,7 +405,12 @@ class Model:
         removed = [e for e in self.entries if e.api == api and e.is_removed]
         # After a deletion, the base path alone does not identify a document.
         same_place = (lambda d: d.path) if api in self.manifests else (lambda d: (d.path, d.title))
-        rules = [(present, same_place), (removed, lambda d: (d.path, d.title)), (present, lambda d: d.name), (present, lambda d: d.title)]
+        rules = [
+            (present, same_place),
+            (removed, lambda d: (d.path, d.title)),
+            (present, lambda d: d.name),
+            (present, lambda d: d.title),
+        ]
         if len(present) == len(documents) == 1 and api in self.manifests:
             rules.append((present, lambda d: True))
         matches = {}
@@ -398,7 +428,9 @@ class Model:
         self.manifests[api] = manifest
         for entry in self.entries:
             if entry.api == api:
-                entry.chosen = {name: value for name, value in entry.chosen.items() if entry.declared[name] == declared[name]}
+                entry.chosen = {
+                    name: value for name, value in entry.chosen.items() if entry.declared[name] == declared[name]
+                }
                 entry.declared, entry.is_running, entry.is_removed = declared, False, True
         for document in manifest.documents:
             if document not in matches:
@@ -450,7 +482,10 @@ class Model:
         if len(namesakes) != 1:
             return False
         entry = namesakes[0]
-        return not entry.is_of_team or document.path in (self.base_path(entry.api, entry.document), entry.has_project and entry.project_path)
+        return not entry.is_of_team or document.path in (
+            self.base_path(entry.api, entry.document),
+            entry.has_project and entry.project_path,
+        )
 
     def add_import(self, document, audience):
         """Returns the entry that holds the import."""
@@ -475,7 +510,10 @@ class Model:
             entry.imported.document, entry.imported.declared = imported.document, imported.declared
 
     def restrict(self, imported, entry):
-        is_repeated = entry.has_project and entry.project_settings == (imported.setting("audience"), imported.setting("approval"))
+        is_repeated = entry.has_project and entry.project_settings == (
+            imported.setting("audience"),
+            imported.setting("approval"),
+        )
         for name in ["state"] if is_repeated else DEFAULTS:
             value = imported.setting(name)
             if value == "CREATED" and (entry.has_project or entry.state != "PUBLISHED"):
@@ -508,7 +546,9 @@ class Model:
         imported.is_waiting = False
         self.restrict(imported, entry)
         entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
-        reviewed = {owner for owner in self.groups if self.needs_approval(owner, entry) or self.needs_approval(owner, imported)}
+        reviewed = {
+            owner for owner in self.groups if self.needs_approval(owner, entry) or self.needs_approval(owner, imported)
+        }
         for application, subscription in self.subscribers(imported):
             direct = application.subscription(entry)
             subscription.entry = entry
@@ -526,7 +566,11 @@ class Model:
 
     def undo_join(self, entry):
         imported = entry.imported
-        imported.chosen = {"state": entry.state, "audience": NOBODY, "approval": entry.restrictions.get("approval", False)}
+        imported.chosen = {
+            "state": entry.state,
+            "audience": NOBODY,
+            "approval": entry.restrictions.get("approval", False),
+        }
         self.entries.append(imported)
         for application, subscription in self.subscribers(entry):
             if subscription.is_through_import:

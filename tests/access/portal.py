@@ -1,4 +1,5 @@
 """The portal as its users reach it, and their OpenID provider."""
+
 import json
 from urllib.parse import parse_qs, urlsplit
 
@@ -19,7 +20,9 @@ class Portal:
             headers["Cookie"] = self.cookies[person]
         if body is not None:
             headers["Content-Type"] = "application/json"
-        status, headers, text = self.installation.request(method, path, query, headers, form, "" if body is None else json.dumps(body))
+        status, headers, text = self.installation.request(
+            method, path, query, headers, form, "" if body is None else json.dumps(body)
+        )
         if status not in expect:
             raise Failure(f"status {status} instead of {expect[0]}", f"{method} {path} by {person}: {text[:300]}")
         return headers, text
@@ -38,10 +41,23 @@ class Portal:
     def sign_in(self, person, groups):
         url, pages = self.installation.provider_url, self.installation.provider_pages
         pages[f"{url}/.well-known/openid-configuration"] = {
-            "issuer": url, "authorization_endpoint": f"{url}/authorize", "token_endpoint": f"{url}/token", "jwks_uri": f"{url}/keys"}
+            "issuer": url,
+            "authorization_endpoint": f"{url}/authorize",
+            "token_endpoint": f"{url}/token",
+            "jwks_uri": f"{url}/keys",
+        }
         asked = self.visit(person, "/auth/login")
-        signed = self.installation.process.send("sign", claims={
-            "iss": url, "aud": "portal", "sub": person, "exp": 2**40, "nonce": asked["nonce"][0], "groups": groups})
+        signed = self.installation.process.send(
+            "sign",
+            claims={
+                "iss": url,
+                "aud": "portal",
+                "sub": person,
+                "exp": 2**40,
+                "nonce": asked["nonce"][0],
+                "groups": groups,
+            },
+        )
         pages[f"{url}/token"] = {"id_token": signed["token"]}
         pages[f"{url}/keys"] = {"keys": [signed["key"]]}
         self.visit(person, "/auth/callback", state=asked["state"][0], code="code")

@@ -2,15 +2,31 @@
 
 If a promise is broken, change the product. An exception here must also be on that page.
 """
+
 from dataclasses import dataclass, field
 
 from cluster import Failure
 
 GROUPS = {"hr", "sales", "staff"}
-STATE_RIGHTS = {"PUBLISHED": {"call", "find", "subscribe"}, "DEPRECATED": {"call", "find"}, "CREATED": {"call"}, "BLOCKED": set(), "RETIRED": set()}
+STATE_RIGHTS = {
+    "PUBLISHED": {"call", "find", "subscribe"},
+    "DEPRECATED": {"call", "find"},
+    "CREATED": {"call"},
+    "BLOCKED": set(),
+    "RETIRED": set(),
+}
 SETTINGS = ("state", "audience", "approval")
 PUBLISHER_STEPS = {"change-state": ("state",), "override": ("audience", "approval")}
-RESTRICTING_STEPS = {"block", "suspend", "empty-groups", "revoke", "unsubscribe", "delete", "delete-application", "remove-document"}
+RESTRICTING_STEPS = {
+    "block",
+    "suspend",
+    "empty-groups",
+    "revoke",
+    "unsubscribe",
+    "delete",
+    "delete-application",
+    "remove-document",
+}
 
 
 def rights(setting, value):
@@ -25,6 +41,7 @@ def rights(setting, value):
 @dataclass
 class Shown:
     """What the portal shows a publisher about a running document."""
+
     id: str
     name: tuple
     settings: dict
@@ -37,6 +54,7 @@ class Shown:
 @dataclass
 class Observation:
     """The installation after a step. A place is an API and a base path."""
+
     manifests: dict = field(default_factory=dict)
     documents: dict = field(default_factory=dict)  # Shown, by place
     imports: set = field(default_factory=set)  # the IDs of the entries without a running API
@@ -80,25 +98,42 @@ class Promises:
 
     def join_may_refuse(self, now, caller, place):
         """A joining import can bring a block, or a subscription that the API does not accept, which ends the application's tokens."""
-        is_held = any(shown.subscribers.get(caller.application, "UNBLOCKED") != "UNBLOCKED" for shown in now.documents.values())
+        is_held = any(
+            shown.subscribers.get(caller.application, "UNBLOCKED") != "UNBLOCKED" for shown in now.documents.values()
+        )
         return self.import_has_joined(now) and (is_held or "call" not in now.documents[place].allows("state"))
 
     def join_brings_subscription(self, now, caller, place):
-        return (self.import_has_joined(now) and caller.application in now.documents[place].subscribers
-                and caller.application not in self.before.documents[place].subscribers)
+        return (
+            self.import_has_joined(now)
+            and caller.application in now.documents[place].subscribers
+            and caller.application not in self.before.documents[place].subscribers
+        )
 
     def check_refusals(self, now):
         for (caller, place, operation), (status, _) in now.calls.items():
             shown = now.documents[place]
             is_blocked = shown.subscribers.get(caller.application) == "BLOCKED"
-            if is_blocked or "call" not in shown.allows("state") or caller in self.revoked or caller.owner in self.suspended:
-                self.require(1, status in (401, 403), f"{caller} gets {status} from {place}{operation}, which is {shown.settings['state']}")
+            if (
+                is_blocked
+                or "call" not in shown.allows("state")
+                or caller in self.revoked
+                or caller.owner in self.suspended
+            ):
+                self.require(
+                    1,
+                    status in (401, 403),
+                    f"{caller} gets {status} from {place}{operation}, which is {shown.settings['state']}",
+                )
 
     def only_restricts(self, step, now):
         if step not in ("declare", "declare-state"):
             return step in RESTRICTING_STEPS
-        return all(rights(s, getattr(manifest, s)) <= rights(s, getattr(self.before.manifests[api], s))
-                   for api, manifest in now.manifests.items() for s in SETTINGS)
+        return all(
+            rights(s, getattr(manifest, s)) <= rights(s, getattr(self.before.manifests[api], s))
+            for api, manifest in now.manifests.items()
+            for s in SETTINGS
+        )
 
     def check_restricting_edit(self, step, now):
         if not self.only_restricts(step, now):
@@ -110,11 +145,19 @@ class Promises:
             self.require(2, ids <= self.before.catalogs.get(person, ids), f"the edit shows {person} another API")
         for place, shown in now.documents.items():
             for setting in SETTINGS:
-                self.require(2, shown.allows(setting) <= self.before.documents[place].allows(setting), f"the edit widens the {setting} of {place}")
+                self.require(
+                    2,
+                    shown.allows(setting) <= self.before.documents[place].allows(setting),
+                    f"the edit widens the {setting} of {place}",
+                )
 
     def publisher_changes(self, step, now):
-        return [(place, setting) for setting in PUBLISHER_STEPS.get(step, ()) for place, shown in now.documents.items()
-                if shown.settings[setting] != self.before.documents[place].settings[setting]]
+        return [
+            (place, setting)
+            for setting in PUBLISHER_STEPS.get(step, ())
+            for place, shown in now.documents.items()
+            if shown.settings[setting] != self.before.documents[place].settings[setting]
+        ]
 
     def check_overrides(self, step, now):
         changes = self.publisher_changes(step, now)
@@ -125,27 +168,51 @@ class Promises:
                     continue
                 text = f"{place} has the {setting} {shown.settings[setting]}"
                 if (earlier.id, setting) in self.restrictions:
-                    self.require(2, shown.allows(setting) <= self.restrictions[earlier.id, setting], f"{text}, despite a publisher's restriction")
+                    self.require(
+                        2,
+                        shown.allows(setting) <= self.restrictions[earlier.id, setting],
+                        f"{text}, despite a publisher's restriction",
+                    )
                 if (place[0], setting) not in self.overridden:
-                    self.require(2, shown.allows(setting) <= rights(setting, getattr(now.manifests[place[0]], setting)), f"{text}, despite its manifest")
+                    self.require(
+                        2,
+                        shown.allows(setting) <= rights(setting, getattr(now.manifests[place[0]], setting)),
+                        f"{text}, despite its manifest",
+                    )
 
     def check_release(self, step, now):
         if step not in ("release", "retitle"):
             return
         ids = {place: shown.id for place, shown in self.before.documents.items()}
-        if any(self.bearers.get((place[0], shown.name), ids[place]) != ids[place] for place, shown in now.documents.items()):
+        if any(
+            self.bearers.get((place[0], shown.name), ids[place]) != ids[place] for place, shown in now.documents.items()
+        ):
             return  # the document has taken another's name
         for (caller, place, operation), result in now.calls.items():
             earlier = self.before.calls.get((caller, place, operation))
-            if earlier and earlier[0] == 200 and not caller.is_short_lived and not self.join_may_refuse(now, caller, place):
+            if (
+                earlier
+                and earlier[0] == 200
+                and not caller.is_short_lived
+                and not self.join_may_refuse(now, caller, place)
+            ):
                 # A caller that was admitted without a subscription has no plan to keep.
                 gains_plan = result[0] == 200 and not earlier[1] and self.join_brings_subscription(now, caller, place)
-                self.require(3, result == earlier or gains_plan, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
+                self.require(
+                    3,
+                    result == earlier or gains_plan,
+                    f"{caller} gets {result} instead of {earlier} from {place}{operation}",
+                )
 
     def check_other_namespaces(self, namespace, now):
         """Follows a step by the publisher of that namespace. The exception for scopes is in docs/how-to/portal/give-teams-their-apis.md."""
         own_base_paths = {place[1] for _, place, _ in now.calls if place[0].startswith(f"{namespace}/")}
-        restricts_scope = any(d.admins != "all" for api, m in now.manifests.items() if api.startswith(f"{namespace}/") for d in m.documents)
+        restricts_scope = any(
+            d.admins != "all"
+            for api, m in now.manifests.items()
+            if api.startswith(f"{namespace}/")
+            for d in m.documents
+        )
         for (caller, place, operation), result in now.calls.items():
             if restricts_scope and caller.is_opaque and operation == "/admin":
                 continue
@@ -154,7 +221,11 @@ class Promises:
             if earlier and caller.is_opaque and {earlier[0], result[0]} == {401, 403} and place[1] in own_base_paths:
                 continue
             if earlier and not place[0].startswith(f"{namespace}/") and not caller.is_short_lived:
-                self.require("of namespaces", result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
+                self.require(
+                    "of namespaces",
+                    result == earlier,
+                    f"{caller} gets {result} instead of {earlier} from {place}{operation}",
+                )
 
     def check_newcomer(self, now):
         if not self.newcomer:
@@ -163,7 +234,9 @@ class Promises:
         declared = {setting: getattr(manifest, setting) for setting in SETTINGS}
         self.require(4, shown.settings == declared and not shown.subscribers, f"{self.newcomer} begins as {shown}")
         if now.checks_subscriptions(self.newcomer):
-            self.require(4, all(place != self.newcomer for _, place in now.admitted()), f"{self.newcomer} admits a caller")
+            self.require(
+                4, all(place != self.newcomer for _, place in now.admitted()), f"{self.newcomer} admits a caller"
+            )
 
     # ---- what later steps are compared with ----
 

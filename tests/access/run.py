@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Compares the product with the model of access, in generated or written histories. README.md explains them."""
+
 import argparse
 import sys
 from collections import Counter
@@ -36,7 +37,7 @@ def shorten(new_history, lines, failure):
         for i in reversed(range(length)):
             history = new_history(Counter())
             try:
-                for line in lines[:i] + lines[i + 1:]:
+                for line in lines[:i] + lines[i + 1 :]:
                     with suppress(steps.Impossible):
                         steps.take(history, line)
             except Failure as other:
@@ -77,12 +78,19 @@ def run_generated(new_history, seeds, names):
             generate(history, seed, names)
         except Failure as failure:
             found = history.steps, failure
-            report(f"seed {seed}", *(shorten(new_history, *found) if history.installation.has_simulated_clock else found))
+            report(
+                f"seed {seed}", *(shorten(new_history, *found) if history.installation.has_simulated_clock else found)
+            )
             failures += 1
             if failures == MAX_FAILURES:
                 break
     for group in ("step: ", "promise: ", "admitted: ", "refused: "):
-        print(f"# {group}" + ", ".join(f"{name.removeprefix(group)} {n}" for name, n in sorted(counts.items()) if name.startswith(group)))
+        print(
+            f"# {group}"
+            + ", ".join(
+                f"{name.removeprefix(group)} {n}" for name, n in sorted(counts.items()) if name.startswith(group)
+            )
+        )
     if not failures:
         print(f"ok - {len(seeds)} histories from seed {seeds[0]} keep the promises, and agree with the model")
     return failures
@@ -93,16 +101,27 @@ def main():
     parser.add_argument("build", help="the folder of the build, such as build/release")
     parser.add_argument("--histories", type=int, default=0, help="the number of histories to generate")
     parser.add_argument("--first-seed", type=int, default=1)
-    parser.add_argument("--without", nargs="+", default=[], choices=steps.STEPS, metavar="STEP", help="steps that are not generated")
+    parser.add_argument(
+        "--without", nargs="+", default=[], choices=steps.STEPS, metavar="STEP", help="steps that are not generated"
+    )
     parser.add_argument("--file", type=Path, help="a file of written histories")
     mode = parser.add_mutually_exclusive_group()
-    mode.add_argument("--members", action="store_true", help="run each API as a member of a SharedGateway, beside a twin")
-    mode.add_argument("--servers", type=Path, metavar="FOLDER", help="use the real servers of servers.sh, and this folder for their files")
+    mode.add_argument(
+        "--members", action="store_true", help="run each API as a member of a SharedGateway, beside a twin"
+    )
+    mode.add_argument(
+        "--servers",
+        type=Path,
+        metavar="FOLDER",
+        help="use the real servers of servers.sh, and this folder for their files",
+    )
     options = parser.parse_args()
     if options.histories < 1 and not options.file:
         parser.error("nothing to run: pass --histories or --file")
     seeds = range(options.first_seed, options.first_seed + options.histories)
-    with closing(Servers(options.build, options.servers) if options.servers else Simulated(options.build)) as installation:
+    with closing(
+        Servers(options.build, options.servers) if options.servers else Simulated(options.build)
+    ) as installation:
         new_history = partial(MemberHistory if options.members else History, installation)
         failures = run_written(new_history, options.file) if options.file else 0
         if seeds:

@@ -1,4 +1,5 @@
 """The installation as real servers on loopback. servers.sh has started all but the portal and the gateways."""
+
 import json
 import os
 import ssl
@@ -16,9 +17,26 @@ from cluster import PORTAL, SYSTEM, Failure
 from simulated import Process
 
 SERVICE_URL = "https://wso2apim.wso2.svc:9443"  # the portal's address in a cluster
-GROUPS = {"API": "wso2.com/v1alpha1", "Security": "wso2.com/v1alpha1", "PortalAPI": "wso2.com/v1alpha1", "PortalApplication": "wso2.com/v1alpha1",
-          "Deployment": "apps/v1", "HorizontalPodAutoscaler": "autoscaling/v2", "PodDisruptionBudget": "policy/v1"}
-TEAM_KINDS = ["API", "Security", "PortalAPI", "Deployment", "HorizontalPodAutoscaler", "PodDisruptionBudget", "Service", "ConfigMap", "Secret"]
+GROUPS = {
+    "API": "wso2.com/v1alpha1",
+    "Security": "wso2.com/v1alpha1",
+    "PortalAPI": "wso2.com/v1alpha1",
+    "PortalApplication": "wso2.com/v1alpha1",
+    "Deployment": "apps/v1",
+    "HorizontalPodAutoscaler": "autoscaling/v2",
+    "PodDisruptionBudget": "policy/v1",
+}
+TEAM_KINDS = [
+    "API",
+    "Security",
+    "PortalAPI",
+    "Deployment",
+    "HorizontalPodAutoscaler",
+    "PodDisruptionBudget",
+    "Service",
+    "ConfigMap",
+    "Secret",
+]
 
 
 def path_of(kind, namespace, name=""):
@@ -48,7 +66,10 @@ class Servers:
         self.timeout = int(os.environ["PATIENCE"])
         self.free_ports = os.environ["FREE_PORTS"].split()
         self.process = Process(build)  # it only signs ID tokens
-        self.kube = HTTPSConnection(urlsplit(os.environ["APISERVER"]).netloc, context=ssl.create_default_context(cafile=os.environ["APISERVER_CA"]))
+        self.kube = HTTPSConnection(
+            urlsplit(os.environ["APISERVER"]).netloc,
+            context=ssl.create_default_context(cafile=os.environ["APISERVER_CA"]),
+        )
         self.portal_port, self.probe_port = self.free_ports.pop(), self.free_ports.pop()
         self.portal_url = f"http://127.0.0.1:{self.portal_port}"
         self.gateway_ports = {}
@@ -61,7 +82,11 @@ class Servers:
     def reset(self):
         for name in list(self.running):
             self.stop(name)
-        for namespace, kinds in ("staging", TEAM_KINDS), ("prod", TEAM_KINDS), (PORTAL, ["PortalAPI", "PortalApplication", "ConfigMap"]):
+        for namespace, kinds in (
+            ("staging", TEAM_KINDS),
+            ("prod", TEAM_KINDS),
+            (PORTAL, ["PortalAPI", "PortalApplication", "ConfigMap"]),
+        ):
             for kind in kinds:
                 self.kube_ask("DELETE", path_of(kind, namespace))
         self.restart_portal()
@@ -112,7 +137,9 @@ class Servers:
             self.kube_ask("POST", path_of(body["kind"], meta["namespace"]), body)
 
     def put_status(self, body):
-        self.kube_ask("PUT", path_of(body["kind"], body["metadata"]["namespace"], body["metadata"]["name"]) + "/status", body)
+        self.kube_ask(
+            "PUT", path_of(body["kind"], body["metadata"]["namespace"], body["metadata"]["name"]) + "/status", body
+        )
 
     def delete(self, kind, namespace, name):
         self.kube_ask("DELETE", path_of(kind, namespace, name))
@@ -143,8 +170,12 @@ class Servers:
 
         self.stop(name)
         with log.open("w") as output:
-            self.running[name] = subprocess.Popen(["setpriv", "--pdeathsig", "TERM", "--", self.build / "bin" / program],
-                                                  env=os.environ | variables, stdout=output, stderr=output)
+            self.running[name] = subprocess.Popen(
+                ["setpriv", "--pdeathsig", "TERM", "--", self.build / "bin" / program],
+                env=os.environ | variables,
+                stdout=output,
+                stderr=output,
+            )
         self.eventually(require_ready)
 
     def stop(self, name):
@@ -156,7 +187,12 @@ class Servers:
         self.stop("portal")
 
     def restart_portal(self):
-        variables = {"PORTAL_LISTEN": f"127.0.0.1:{self.portal_port}", "LISTEN_PORT": self.probe_port, "PORTAL_URL": self.portal_url, "POD_NAME": "portal"}
+        variables = {
+            "PORTAL_LISTEN": f"127.0.0.1:{self.portal_port}",
+            "LISTEN_PORT": self.probe_port,
+            "PORTAL_URL": self.portal_url,
+            "POD_NAME": "portal",
+        }
         self.start("portal", "portal-svc", variables, self.probe_port, "/readyz")
 
     def request(self, method, path, query, headers, form, body):
@@ -174,15 +210,31 @@ class Servers:
         for name, text in files.items():
             (folder / name).parent.mkdir(exist_ok=True)
             (folder / name).write_text(text)
-        subprocess.run([self.build / "bin/toolkit", "compile", "--swagger", "documents", "--conf", "conf.json", "--out", "."],
-                       cwd=folder, check=True, capture_output=True)
+        subprocess.run(
+            [self.build / "bin/toolkit", "compile", "--swagger", "documents", "--conf", "conf.json", "--out", "."],
+            cwd=folder,
+            check=True,
+            capture_output=True,
+        )
         if api not in self.gateway_ports:
-            self.gateway_ports[api] = {f"GATEWAY_{name}_PORT": self.free_ports.pop() for name in ("HTTP", "HTTPS", "METRICS", "TOKEN")}
-        variables = pod["variables"] | self.gateway_ports[api] | {
-            "GATEWAY_CONTRACT": folder / "contract.json", "GATEWAY_RUN_DIR": folder / "run", "GATEWAY_TLS_DIR": folder / "tls",
-            "GATEWAY_CREDENTIALS_DIR": folder / "credentials", "GATEWAY_MODULE": self.build / "gateway/ngx_http_apim_module.so",
-            "GATEWAY_NGINX": os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"),
-            "GATEWAY_BIND": "127.0.0.1", "GATEWAY_WORKERS": "1", "GATEWAY_PRE_STOP_SECONDS": "0"}
+            self.gateway_ports[api] = {
+                f"GATEWAY_{name}_PORT": self.free_ports.pop() for name in ("HTTP", "HTTPS", "METRICS", "TOKEN")
+            }
+        variables = (
+            pod["variables"]
+            | self.gateway_ports[api]
+            | {
+                "GATEWAY_CONTRACT": folder / "contract.json",
+                "GATEWAY_RUN_DIR": folder / "run",
+                "GATEWAY_TLS_DIR": folder / "tls",
+                "GATEWAY_CREDENTIALS_DIR": folder / "credentials",
+                "GATEWAY_MODULE": self.build / "gateway/ngx_http_apim_module.so",
+                "GATEWAY_NGINX": os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"),
+                "GATEWAY_BIND": "127.0.0.1",
+                "GATEWAY_WORKERS": "1",
+                "GATEWAY_PRE_STOP_SECONDS": "0",
+            }
+        )
         self.start(api, "gateway", variables, variables["GATEWAY_HTTP_PORT"], "/health?live")
 
     stop_gateway = stop

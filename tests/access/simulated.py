@@ -1,4 +1,5 @@
 """The installation in one process (installation/). servers.py has the same methods for real servers."""
+
 import json
 import subprocess
 import time
@@ -13,7 +14,9 @@ SHIPPED_CONFIGURATION = Path(__file__).parents[2] / "deploy/controller-configs/c
 
 class Process:
     def __init__(self, build):
-        self.process = subprocess.Popen([f"{build}/tests/access/installation"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.process = subprocess.Popen(
+            [f"{build}/tests/access/installation"], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        )
 
     def send(self, command, **arguments):
         self.process.stdin.write(json.dumps({"command": command, **arguments}).encode() + b"\n")
@@ -38,7 +41,9 @@ class Simulated:
         self.provider_pages = {}
         self.gateways = {}
         self.secrets = []
-        self.settings = next(o for o in yaml.safe_load_all(SHIPPED_CONFIGURATION.read_text()) if o["metadata"]["name"] == "apim-config")
+        self.settings = next(
+            o for o in yaml.safe_load_all(SHIPPED_CONFIGURATION.read_text()) if o["metadata"]["name"] == "apim-config"
+        )
         self.now = 0
 
     def reset(self):
@@ -47,7 +52,9 @@ class Simulated:
         self.now = int(time.time())
         self.process.send("reset", now=self.now, objects=[self.settings, *self.secrets])
         # Generating the portal's keys takes longer than a history, so later histories reuse them.
-        self.secrets = [self.get("Secret", PORTAL, name) for name in ("wso2apim-keys", "wso2apim-tls", "wso2apim-gateways-tls")]
+        self.secrets = [
+            self.get("Secret", PORTAL, name) for name in ("wso2apim-keys", "wso2apim-tls", "wso2apim-gateways-tls")
+        ]
         for secret in self.secrets:
             del secret["metadata"]["resourceVersion"], secret["metadata"]["uid"]
 
@@ -94,7 +101,9 @@ class Simulated:
 
     def request(self, method, path, query, headers, form, body):
         pages = self.provider_pages if path.startswith("/auth/") else None
-        return self.process.send("request", method=method, path=path, query=query, headers=headers, form=form, body=body, pages=pages)
+        return self.process.send(
+            "request", method=method, path=path, query=query, headers=headers, form=form, body=body, pages=pages
+        )
 
     def start_gateway(self, api, pod):
         self.gateways[api] = self.process.send("start_gateway", **pod)
@@ -106,4 +115,6 @@ class Simulated:
         return self.process.send("call", gateway=self.gateways[api], paths=paths, callers=callers)
 
     def call_members(self, members, paths, callers):
-        return self.process.send("call", members=[{"gateway": self.gateways[api]} for api in members], paths=paths, callers=callers)
+        return self.process.send(
+            "call", members=[{"gateway": self.gateways[api]} for api in members], paths=paths, callers=callers
+        )

@@ -2,6 +2,7 @@
 
 A step first checks that it is possible, and then changes both the product and the model.
 """
+
 import hashlib
 from dataclasses import replace
 
@@ -36,8 +37,19 @@ ACTIONS = {  # the states in which each is allowed, and its result
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
-EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare",
-         "declare-state", "declare-and-undo", "reuse-name", "reuse-title"}
+EDITS = {
+    "add-document",
+    "remove-document",
+    "replace-document",
+    "retitle",
+    "release",
+    "move",
+    "declare",
+    "declare-state",
+    "declare-and-undo",
+    "reuse-name",
+    "reuse-title",
+}
 TEAM = "team "  # before one of the DECISIONS: the publisher of one namespace takes the step
 DECISIONS = {"override", "change-state", "approve", "block", "change-plan"}
 
@@ -56,10 +68,12 @@ def require(value):
 
 def step(weight, *choices):
     """Registers a step. Each choice lists the values of an argument, or is a function that takes them from the model."""
+
     def register(function):
         STEPS[function.__name__.replace("_", "-")] = function
         function.weight, function.choices = weight, choices
         return function
+
     return register
 
 
@@ -114,11 +128,20 @@ def suspended_applications(model):
 
 
 def subscriptions(model):
-    return [f"{name} {label(s.entry)}" for name, application in model.applications.items() for s in application.subscriptions]
+    return [
+        f"{name} {label(s.entry)}"
+        for name, application in model.applications.items()
+        for s in application.subscriptions
+    ]
 
 
 def former_subscriptions(model):
-    return [f"{name} {label(entry)}" for name, application in model.applications.items() for key in application.credentials for entry in key.spared]
+    return [
+        f"{name} {label(entry)}"
+        for name, application in model.applications.items()
+        for key in application.credentials
+        for entry in key.spared
+    ]
 
 
 def find_entry(h, word):
@@ -143,11 +166,18 @@ def find_subscription(h, name, word):
 
 # ---- teams and their manifests ----
 
+
 def apply(h, api, manifest):
     if manifest.scope_group:
-        manifest = replace(manifest, documents=tuple(replace(d, admins=manifest.scope_group) for d in manifest.documents))
+        manifest = replace(
+            manifest, documents=tuple(replace(d, admins=manifest.scope_group) for d in manifest.documents)
+        )
     require(manifest != h.model.manifests.get(api) and manifest.documents)
-    require(len({d.path for d in manifest.documents}) == len({d.name for d in manifest.documents}) == len(manifest.documents))
+    require(
+        len({d.path for d in manifest.documents})
+        == len({d.name for d in manifest.documents})
+        == len(manifest.documents)
+    )
     if h.is_portal_down:
         h.installation.stop_portal()
     expect_served(h, api, manifest)
@@ -177,7 +207,11 @@ def documents_of(h, api):
 
 def edit_document(h, word, **fields):
     entry = find_entry(h, word)
-    edit_manifest(h, entry.api, documents=tuple(replace(d, **fields) if d == entry.document else d for d in documents_of(h, entry.api)))
+    edit_manifest(
+        h,
+        entry.api,
+        documents=tuple(replace(d, **fields) if d == entry.document else d for d in documents_of(h, entry.api)),
+    )
 
 
 def introduce(h, api, kept, document):
@@ -288,14 +322,24 @@ def restrict_scope(h, word, admins):
 @step(4, apis, ADMINS)
 def declare_scope(h, api, admins):
     group = admins.removeprefix("admins=")
-    edit_manifest(h, api, scope_group=None if group == "all" else group, documents=tuple(replace(d, admins=group) for d in documents_of(h, api)))
+    edit_manifest(
+        h,
+        api,
+        scope_group=None if group == "all" else group,
+        documents=tuple(replace(d, admins=group) for d in documents_of(h, api)),
+    )
 
 
 @step(6, apis, ["admin", "root", "root"], ADMINS)
 def rename_scope(h, api, scope, admins):
     """A release renames the scope, and its entry in scopeGroups."""
     group = admins.removeprefix("admins=")
-    edit_manifest(h, api, scope_group=None if group == "all" else group, documents=tuple(replace(d, scope=scope, admins=group) for d in documents_of(h, api)))
+    edit_manifest(
+        h,
+        api,
+        scope_group=None if group == "all" else group,
+        documents=tuple(replace(d, scope=scope, admins=group) for d in documents_of(h, api)),
+    )
 
 
 @step(16, apis, ["1", "1", "2"])
@@ -303,7 +347,7 @@ def roll_back(h, api, position):
     """The next edit of the manifest ends the rollback, and starts from the documents that are served."""
     require(api in h.model.manifests)
     digests = h.cluster.history(api)
-    digest = require(digests[int(position):])[0]
+    digest = require(digests[int(position) :])[0]
     newest, image = h.images[api, digests[0]].manifest, h.images[api, digest]
     served = image.roll_back(newest)
     expect_served(h, api, served)
@@ -366,6 +410,7 @@ def try_old_image(h, api):
 
 # ---- the publisher ----
 
+
 def decide(h, entry, *request, **query):
     """Sends a publisher's request, and returns whether it must have had an effect."""
     is_allowed = h.model.publishes(h.publisher, entry)
@@ -379,10 +424,19 @@ def import_api(h, title, version, audience, path="/a"):
     require(all(e.api or (e.document.path, e.document.version) != (document.path, version) for e in h.model.entries))
     require(all(e.is_running for e in h.model.entries if e.is_listed and e.document.name == document.name))
     may_exist = any(e.has_project for e in h.model.namesakes(document))
-    created = h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis", {
-        "name": title, "version": version, "context": document.path,
-        "visibility": {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED"),
-        "visibleRoles": audience_fields(audience)["roles"]}, expect=(201, 409) if may_exist else (201,))
+    created = h.portal.ask(
+        PUBLISHER,
+        "POST",
+        f"{PUBLISHING}/apis",
+        {
+            "name": title,
+            "version": version,
+            "context": document.path,
+            "visibility": {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED"),
+            "visibleRoles": audience_fields(audience)["roles"],
+        },
+        expect=(201, 409) if may_exist else (201,),
+    )
     require("id" in created)
     entry = h.model.add_import(document, audience)
     if not entry.api:
@@ -439,7 +493,9 @@ def change_state(h, word, action):
     entry = find_entry(h, word)
     allowed_in, result = ACTIONS[action]
     require(entry.state in allowed_in and (entry.is_running or not entry.api))
-    if decide(h, entry, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " ")):
+    if decide(
+        h, entry, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " ")
+    ):
         entry.override("state", result)
 
 
@@ -447,7 +503,13 @@ def change_state(h, word, action):
 def approve(h, name, word):
     application, subscription = find_subscription(h, name, word)
     require(subscription.status != "active")
-    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/unblock-subscription", subscriptionId=h.ids[subscription]):
+    if decide(
+        h,
+        subscription.entry,
+        "POST",
+        f"{PUBLISHING}/subscriptions/unblock-subscription",
+        subscriptionId=h.ids[subscription],
+    ):
         h.model.approve(application, subscription)
 
 
@@ -455,7 +517,13 @@ def approve(h, name, word):
 def block(h, name, word):
     application, subscription = find_subscription(h, name, word)
     require(h.publisher == PUBLISHER or subscription.entry.is_running)  # the image of a deleted API is unknown
-    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/block-subscription", subscriptionId=h.ids[subscription]):
+    if decide(
+        h,
+        subscription.entry,
+        "POST",
+        f"{PUBLISHING}/subscriptions/block-subscription",
+        subscriptionId=h.ids[subscription],
+    ):
         h.model.block(application, subscription, h.publisher)
 
 
@@ -463,7 +531,14 @@ def block(h, name, word):
 def change_plan(h, name, word, plan):
     _, subscription = find_subscription(h, name, word)
     require(subscription.entry.is_running)
-    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan):
+    if decide(
+        h,
+        subscription.entry,
+        "POST",
+        f"{PUBLISHING}/subscriptions/change-business-plan",
+        subscriptionId=h.ids[subscription],
+        throttlingPolicy=plan,
+    ):
         subscription.plan = plan
 
 
@@ -486,9 +561,14 @@ def resume(h, person):
 
 # ---- subscribers ----
 
+
 @step(4, PEOPLE)
 def add_application(h, person):
-    require(h.model.applications[person].subscriptions and f"{person}2" not in h.model.applications and person not in h.model.suspended)
+    require(
+        h.model.applications[person].subscriptions
+        and f"{person}2" not in h.model.applications
+        and person not in h.model.suspended
+    )
     h.create_application(f"{person}2")
 
 
@@ -510,13 +590,21 @@ def transfer(h, name, person, keep):
     require(application.credentials and person not in h.model.suspended)
     h.sign_in(ADMINISTRATOR, ["admins"])
     query = {"owner": person} | ({} if keeps == "default" else {"keepCredentials": keeps})
-    response = h.portal.ask(ADMINISTRATOR, "POST", f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner", **query)
+    response = h.portal.ask(
+        ADMINISTRATOR, "POST", f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner", **query
+    )
     is_revoked = h.model.transfer(application, person, {"true": True, "false": False}.get(keeps))
     for credential in application.credentials:
         h.callers[credential].owner = person
     if is_revoked:
         h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
-        h.portal.send(None, "POST", "/oauth2/token", form={"grant_type": "client_credentials", **h.clients[application]}, expect=(401,))
+        h.portal.send(
+            None,
+            "POST",
+            "/oauth2/token",
+            form={"grant_type": "client_credentials", **h.clients[application]},
+            expect=(401,),
+        )
         key = h.portal.ask(person, "POST", f"{SITE}/applications/{h.ids[application]}/keys", {"keyType": "PRODUCTION"})
         h.clients[application]["client_secret"] = key["consumerSecret"]
     if response.get("credentialsRevoked", False) != is_revoked:
@@ -534,7 +622,9 @@ def hand_over(h, name, person, keeps):
 def rotate_secret(h, name):
     application = find_application(h, name)
     require(application.credentials and application.owner not in h.model.suspended)
-    key = h.portal.ask(application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/keys/PRODUCTION/regenerate-secret", {})
+    key = h.portal.ask(
+        application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/keys/PRODUCTION/regenerate-secret", {}
+    )
     h.clients[application]["client_secret"] = key["consumerSecret"]
 
 
@@ -546,7 +636,9 @@ def subscribe(h, name, word):
     subscription = h.model.subscribe(application, entry)
     fields = {"applicationId": h.ids[application], "apiId": h.ids[entry]}
     refusals = (403,) if application.owner in h.model.suspended else (404, 400)
-    response = h.portal.ask(application.owner, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else refusals)
+    response = h.portal.ask(
+        application.owner, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else refusals
+    )
     if subscription:
         h.ids[subscription] = response["subscriptionId"]
 
@@ -557,14 +649,21 @@ def unsubscribe(h, name, word):
     is_allowed = subscription.status != "blocked" and application.owner not in h.model.suspended
     if is_allowed:
         h.model.leave(application, subscription)
-    h.portal.ask(application.owner, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
+    h.portal.ask(
+        application.owner,
+        "DELETE",
+        f"{STORE}/subscriptions/{h.ids[subscription]}",
+        expect=(200,) if is_allowed else (403,),
+    )
 
 
 @step(30, subscriptions, entries)
 def migrate(h, name, old, new):
     """Subscribes to another API, gets a key for both, and leaves the first."""
     application, subscription = find_subscription(h, name, old)
-    require(subscription in h.model.usable_subscriptions(application, None) and application.owner not in h.model.suspended)
+    require(
+        subscription in h.model.usable_subscriptions(application, None) and application.owner not in h.model.suspended
+    )
     require(h.model.may_subscribe(application.owner, find_entry(h, new)))
     subscribe(h, name, new)
     issue(h, application, "key", DAY)
@@ -599,11 +698,18 @@ def issue_for_one_api(h, name, word, kind):
 def revoke(h, name, kind):
     """Revokes the application's newest credential of that kind."""
     application = find_application(h, name)
-    credential = require([c for c in application.credentials if (c.kind == "key") == (kind == "key") and not c.is_revoked])[-1]
+    credential = require(
+        [c for c in application.credentials if (c.kind == "key") == (kind == "key") and not c.is_revoked]
+    )[-1]
     credential.is_revoked = True
     h.promises.revoked.add(h.callers[credential])
     if kind == "key":
-        h.portal.ask(application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/api-keys/PRODUCTION/revoke", {"apikey": h.texts[credential]})
+        h.portal.ask(
+            application.owner,
+            "POST",
+            f"{STORE}/applications/{h.ids[application]}/api-keys/PRODUCTION/revoke",
+            {"apikey": h.texts[credential]},
+        )
     else:
         h.portal.ask(None, "POST", "/oauth2/revoke", form={"token": h.texts[credential], **h.clients[application]})
 
@@ -639,7 +745,11 @@ def empty_groups(h, person):
 def delete_record(h, person):
     """The person's application gets a token while there is no record. Then the person signs in again."""
     application, groups = h.model.applications[person], h.model.groups[person]
-    require(h.model.usable_subscriptions(application, None) and application.owner == person and person not in h.model.suspended)
+    require(
+        h.model.usable_subscriptions(application, None)
+        and application.owner == person
+        and person not in h.model.suspended
+    )
     h.model.groups[person] = []
     h.model.revoke_lost_scopes()
     h.installation.delete("ConfigMap", PORTAL, record_name(person))
@@ -649,6 +759,7 @@ def delete_record(h, person):
 
 
 # ---- the installation ----
+
 
 def forget_key(h, application):
     """Issues a key, and restores the application as it was before."""

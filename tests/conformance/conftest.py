@@ -3,6 +3,7 @@
 A test is a function (world, gateway) with the marker "story". Each file has its own world and gateway. That gateway's logs are checked
 at the end of the file, and those of a gateway that a test returns after the test.
 """
+
 import collections
 import inspect
 import os
@@ -22,13 +23,39 @@ from support.surroundings import World
 from support.world import PATIENCE, Tokens, make_certificates, name_matches, wait
 
 # These files run only with their name as the pattern, or with this word in it.
-ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
-              "frameworks": "frameworks", "whole_table": "whole table", "all_permissions": "all permissions", "many_routes": "many_routes",
-              "oauth2_proxy": "oauth2_proxy", "web_applications": "web_applications",
-              "llama_cpp": "llama_cpp", "openai_errors": "openai_errors", "many_outages": "many_outages", "cross_site": "cross_site"}
+ON_REQUEST = {
+    "applications": "real applications",
+    "keycloak": "keycloak",
+    "mcp_clients": "official",
+    "many_edits": "many_edits",
+    "frameworks": "frameworks",
+    "whole_table": "whole table",
+    "all_permissions": "all permissions",
+    "many_routes": "many_routes",
+    "oauth2_proxy": "oauth2_proxy",
+    "web_applications": "web_applications",
+    "llama_cpp": "llama_cpp",
+    "openai_errors": "openai_errors",
+    "many_outages": "many_outages",
+    "cross_site": "cross_site",
+}
 # These start first.
-LONG_FILES = {"calls", "hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory",
-              "shedding"}
+LONG_FILES = {
+    "calls",
+    "hostile",
+    "dialogs",
+    "endpoints",
+    "limits",
+    "bodies",
+    "replicas",
+    "quotas",
+    "edits",
+    "fair",
+    "live",
+    "transport",
+    "memory",
+    "shedding",
+}
 LONG_TEST_S = 5
 COSTLY_TEST_S = 0.5
 DAY_S = 86400
@@ -53,11 +80,15 @@ def pytest_configure(config):
 
 # ---- fixtures ----
 
+
 @pytest.fixture(scope="module")
 def job():
     """Holds a slot of tests/jobs.sh, by a job that lasts until it has read a line."""
-    with subprocess.Popen(["bash", "-c", ". tests/jobs.sh && job_run sh -c 'echo; read line'"],
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+    with subprocess.Popen(
+        ["bash", "-c", ". tests/jobs.sh && job_run sh -c 'echo; read line'"],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+    ) as holder:
         assert holder.stdout.readline()
         yield
         holder.stdin.write(b"\n")
@@ -127,10 +158,12 @@ def logs_check(world, gateway):
 
 # ---- collection ----
 
+
 def item_of(collector, name, story, *arguments):
     def test(world, gateway, returned):
         if own := story(world, gateway, *arguments):
             returned.append(own)
+
     test.pytestmark = getattr(story, "pytestmark", [])
     return pytest.Function.from_parent(collector, name=name, callobj=test)
 
@@ -171,8 +204,10 @@ def pytest_pycollect_makemodule(module_path, parent):
 
 def pytest_collection_modifyitems(session, config, items):
     if not items and not session.testsfailed and not config.getoption("ignore"):
-        raise pytest.UsageError(f'conformance: no test matches "{config.getoption("cases")}"; '
-                                "use words from the name of a test, with spaces or underscores")
+        raise pytest.UsageError(
+            f'conformance: no test matches "{config.getoption("cases")}"; '
+            "use words from the name of a test, with spaces or underscores"
+        )
     items.sort(key=lambda item: item.path.stem not in LONG_FILES)
 
 
@@ -193,7 +228,10 @@ def file_results_store(file):
     if name in paths:
         with tempfile.NamedTemporaryFile("w", errors="replace") as log:
             print(*file_results[file], sep="\n", file=log, flush=True)
-            subprocess.run(["bash", "-c", '. tests/results.sh && result_store "$@"', "bash", paths[name], name, log.name], check=True)
+            subprocess.run(
+                ["bash", "-c", '. tests/results.sh && result_store "$@"', "bash", paths[name], name, log.name],
+                check=True,
+            )
 
 
 def pytest_sessionfinish(session, exitstatus):

@@ -1,4 +1,5 @@
 """A test for each dialog of cases/*.case."""
+
 import pytest
 
 from support.dialog import DIALOGS, play

@@ -22,20 +22,38 @@ def scrape_config(monitor, kubeconfig):
     spec = monitor["spec"]
     [endpoint] = spec["podMetricsEndpoints"]
     [match] = spec["selector"]["matchExpressions"]
-    selector = {"Exists": "{}", "In": "{} in ({})"}[match["operator"]].format(match["key"], ",".join(match.get("values", [])))
-    discovery = {"role": "pod", "kubeconfig_file": kubeconfig, "selectors": [{"role": "pod", "label": selector}],
-                 "namespaces": {"names": spec["namespaceSelector"].get("matchNames", [])}}
-    steps = [{"action": "keep", "source_labels": [META + "pod_container_port_name"], "regex": endpoint["port"]},
-             {"target_label": "namespace", "source_labels": [META + "namespace"]},
-             {"target_label": "pod", "source_labels": [META + "pod_name"]}]
-    steps += [{re.sub("[A-Z]", r"_\g<0>", key).lower(): value for key, value in step.items()} for step in endpoint["relabelings"]]
+    selector = {"Exists": "{}", "In": "{} in ({})"}[match["operator"]].format(
+        match["key"], ",".join(match.get("values", []))
+    )
+    discovery = {
+        "role": "pod",
+        "kubeconfig_file": kubeconfig,
+        "selectors": [{"role": "pod", "label": selector}],
+        "namespaces": {"names": spec["namespaceSelector"].get("matchNames", [])},
+    }
+    steps = [
+        {"action": "keep", "source_labels": [META + "pod_container_port_name"], "regex": endpoint["port"]},
+        {"target_label": "namespace", "source_labels": [META + "namespace"]},
+        {"target_label": "pod", "source_labels": [META + "pod_name"]},
+    ]
+    steps += [
+        {re.sub("[A-Z]", r"_\g<0>", key).lower(): value for key, value in step.items()}
+        for step in endpoint["relabelings"]
+    ]
     return {"job_name": monitor["metadata"]["name"], "kubernetes_sd_configs": [discovery], "relabel_configs": steps}
 
 
 def config_print(kubeconfig):
     monitors = yaml.safe_load_all((FILES / "pod-monitors.yaml").read_text())
-    print(json.dumps({"global": {"scrape_interval": "2s", "evaluation_interval": "2s"}, "rule_files": [str(FILES / "rules.yaml")],
-                      "scrape_configs": [scrape_config(monitor, kubeconfig) for monitor in monitors]}))
+    print(
+        json.dumps(
+            {
+                "global": {"scrape_interval": "2s", "evaluation_interval": "2s"},
+                "rule_files": [str(FILES / "rules.yaml")],
+                "scrape_configs": [scrape_config(monitor, kubeconfig) for monitor in monitors],
+            }
+        )
+    )
 
 
 def queries():
@@ -61,7 +79,9 @@ def check(url):
     text = " ".join(rule["expr"] for group in groups for rule in group["rules"])
     metrics = sorted(set(re.findall(r"\b(?:up\b|(?:gateway|apim|workqueue)_\w+)(?:\{[^}]*\})?", text)))
     # The scenario has no shared gateway or dead issuer, has one bus server, and needs no portal.
-    absent = re.compile("gateway_member_info|gateway_portal_list_age_seconds|gateway_issuer_keys_error|apim_bus_server_expected")
+    absent = re.compile(
+        "gateway_member_info|gateway_portal_list_age_seconds|gateway_issuer_keys_error|apim_bus_server_expected"
+    )
     empty = [query for query in [*queries(), *metrics] if not absent.search(query) and not has_data(url, query)]
     if empty:
         sys.exit("no data for:\n" + "\n".join(empty))

@@ -1,4 +1,5 @@
 """scc.py ADDRESS CERTIFICATE KEY: a mutating webhook that gives pods the ids of their namespace, as OpenShift does. Prints its port."""
+
 import base64
 import http.server
 import json
@@ -10,9 +11,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         request = review.pop("request")
-        context = {"runAsUser": 1000650000, "fsGroup": 1000650000} | request["object"]["spec"].get("securityContext", {})
+        context = {"runAsUser": 1000650000, "fsGroup": 1000650000} | request["object"]["spec"].get(
+            "securityContext", {}
+        )
         patch = json.dumps([{"op": "add", "path": "/spec/securityContext", "value": context}])
-        review["response"] = {"uid": request["uid"], "allowed": True, "patchType": "JSONPatch", "patch": base64.b64encode(patch.encode()).decode()}
+        review["response"] = {
+            "uid": request["uid"],
+            "allowed": True,
+            "patchType": "JSONPatch",
+            "patch": base64.b64encode(patch.encode()).decode(),
+        }
         body = json.dumps(review).encode()
         self.send_response(200)
         self.send_header("Content-Type", "application/json")

@@ -75,4 +75,6 @@ def grpc_call(address, host, ca):
 
 
 if __name__ == "__main__":
-    {"serve": backend_run, "websocket": websocket_call, "hold": websocket_hold, "grpc": grpc_call}[sys.argv[1]](*sys.argv[2:])
+    {"serve": backend_run, "websocket": websocket_call, "hold": websocket_hold, "grpc": grpc_call}[sys.argv[1]](
+        *sys.argv[2:]
+    )

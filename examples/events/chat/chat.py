@@ -1,4 +1,5 @@
 """Posts to a chat webhook (WEBHOOK_URL) when the image of an API is ready."""
+
 import asyncio
 import json
 import os
@@ -17,11 +18,16 @@ def post(text: str) -> None:
 
 async def main() -> None:
     env = os.environ
-    bus = await nats.connect(env["NATS_URL"], user=env["NATS_USER"], password=env["NATS_PASSWORD"],
-                             tls=ssl.create_default_context(cadata=env["NATS_CA_PEM"]))
+    bus = await nats.connect(
+        env["NATS_URL"],
+        user=env["NATS_USER"],
+        password=env["NATS_PASSWORD"],
+        tls=ssl.create_default_context(cadata=env["NATS_CA_PEM"]),
+    )
     # The durable consumer "chat" starts with new events. After a restart it continues behind the last acknowledged one.
-    events = await bus.jetstream().pull_subscribe("evt.build.image-ready.>", durable="chat", stream="EVT",
-                                                  config=ConsumerConfig(deliver_policy=DeliverPolicy.NEW))
+    events = await bus.jetstream().pull_subscribe(
+        "evt.build.image-ready.>", durable="chat", stream="EVT", config=ConsumerConfig(deliver_policy=DeliverPolicy.NEW)
+    )
     print("waiting for images", flush=True)
     while True:
         try:

@@ -1,4 +1,5 @@
 """Forwards each event, with its subject and headers, into a stream of the company's NATS (TARGET_URL)."""
+
 import asyncio
 import os
 import ssl
@@ -23,16 +24,21 @@ async def forward(message: Msg, target: JetStreamContext) -> None:
 
 async def main() -> None:
     env = os.environ
-    bus = await nats.connect(env["NATS_URL"], user=env["NATS_USER"], password=env["NATS_PASSWORD"],
-                             tls=ssl.create_default_context(cadata=env["NATS_CA_PEM"]))
+    bus = await nats.connect(
+        env["NATS_URL"],
+        user=env["NATS_USER"],
+        password=env["NATS_PASSWORD"],
+        tls=ssl.create_default_context(cadata=env["NATS_CA_PEM"]),
+    )
     # With a TLS context, the client refuses a server without TLS before it sends the password.
     needs_tls = "@" in env["TARGET_URL"] or "TARGET_CA_PEM" in env
     tls = ssl.create_default_context(cadata=env.get("TARGET_CA_PEM")) if needs_tls else None
     # Without a buffer, a publish fails while the target is down, and the event waits in the operator's stream.
     company = await nats.connect(env["TARGET_URL"], tls=tls, max_reconnect_attempts=-1, pending_size=0)
     # The durable consumer starts with the oldest stored event. One unacknowledged event at a time keeps the order.
-    events = await bus.jetstream().pull_subscribe("evt.>", durable="forward", stream="EVT",
-                                                  config=ConsumerConfig(max_ack_pending=1))
+    events = await bus.jetstream().pull_subscribe(
+        "evt.>", durable="forward", stream="EVT", config=ConsumerConfig(max_ack_pending=1)
+    )
     while True:
         try:
             [message] = await events.fetch(1, timeout=10)

@@ -1,4 +1,5 @@
 """A new gateway before its first revocation list."""
+
 import http.client
 
 import pytest
@@ -13,13 +14,23 @@ PATH = "/store/v1.0.0/products"
 def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world, _):  # full (wide): it takes long
     port = free_port()
     good, revoked = a_token(world, "good"), a_token(world, "revoked")
-    key = world.tokens.sign(CLAIMS | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]})
-    gateway, other = both = [world.gateway(PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/", **portal_variables(world, issuer))
-                             for issuer in (CLAIMS["iss"], "https://portal.test")]
+    key = world.tokens.sign(
+        CLAIMS
+        | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]}
+    )
+    gateway, other = both = [
+        world.gateway(PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/", **portal_variables(world, issuer))
+        for issuer in (CLAIMS["iss"], "https://portal.test")
+    ]
     assert in_parallel(2, lambda i: both[i].start()) == both
 
     def statuses():
-        return [get(gateway, PATH, good)[0], get(gateway, PATH, revoked)[0], get(gateway, "/users/key", headers={"x-pet-key": key})[0]]
+        return [
+            get(gateway, PATH, good)[0],
+            get(gateway, PATH, revoked)[0],
+            get(gateway, "/users/key", headers={"x-pet-key": key})[0],
+        ]
+
     assert statuses() == statuses() == [503] * 3, "verified, and then cached"
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     c.request("GET", PATH, headers={"Authorization": f"Bearer {good}"})
@@ -50,17 +61,23 @@ def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world,
 @pytest.mark.story
 def a_key_without_a_gateway_needs_a_binding_once_the_portal_is_upgraded(world, _):
     port = free_port()
-    key = world.tokens.sign(CLAIMS | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]})
+    key = world.tokens.sign(
+        CLAIMS
+        | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]}
+    )
     with running(Portal(port)) as portal:
         portal.etag_prefix = ""
         gateway = started(world, port, **portal_variables(world))
 
         def status():
             return get(gateway, "/users/key", headers={"x-pet-key": key})[0]
+
         assert gateway.in_each_worker(lambda: status() == 200)
         portal.etag_prefix = Portal.etag_prefix
         gateway.wait_in_each_worker("the refusal", lambda: status() == 403)
         portal.lines, portal.etag_prefix = ["portal:bindings known", "other"], "replaced-"
-        gateway.wait_in_each_worker("the list with a replaced ETag", lambda: get(gateway, PATH, a_token(world, "other"))[0] == 401)
+        gateway.wait_in_each_worker(
+            "the list with a replaced ETag", lambda: get(gateway, PATH, a_token(world, "other"))[0] == 401
+        )
         assert gateway.in_each_worker(lambda: status() == 403)
     return gateway

@@ -1,4 +1,5 @@
 """authorization.protocol: forward, with a service that responds as each test demands."""
+
 import json
 import urllib.parse
 
@@ -24,9 +25,17 @@ def forward_authentication_describes_the_call_as_the_gateway_has_routed_it(world
     with running(Service()) as service:
         gateway = serve(world, service.extension(**FORWARD, url=service.setting()["url"] + "?groups=a,b") + OPEN + ANY)
         uri = "/a/admin/%C3%A9%3F/?q=%26"
-        described = {"x-forwarded-method": "POST", "x-original-method": "POST", "x-forwarded-proto": "http", "x-forwarded-host": "shop.test:81",
-                     "x-forwarded-uri": uri, "x-original-uri": uri, "x-original-url": "http://shop.test:81" + uri,
-                     "x-forwarded-for": "127.0.0.1", "x-real-ip": "127.0.0.1"}
+        described = {
+            "x-forwarded-method": "POST",
+            "x-original-method": "POST",
+            "x-forwarded-proto": "http",
+            "x-forwarded-host": "shop.test:81",
+            "x-forwarded-uri": uri,
+            "x-original-uri": uri,
+            "x-original-url": "http://shop.test:81" + uri,
+            "x-forwarded-for": "127.0.0.1",
+            "x-real-ip": "127.0.0.1",
+        }
         sent = {"cookie": "a=1", "authorization": "Own 1", "x-request-id": "r1"}
         headers = dict.fromkeys(described, "forged") | sent | {"Host": "shop.test:81", "X-Other": "1"}
         assert call(gateway, "/%61/%61dmin/%C3%A9%3F/?q=%26", headers, "POST", "body").status == 200
@@ -45,31 +54,56 @@ def forward_authentication_describes_the_call_as_the_gateway_has_routed_it(world
 def forward_authentication_gets_no_credential_that_is_kept_from_the_backend(world, _):
     with running(Service()) as service:
         api = service.extension(**FORWARD, **SIGN_IN) + ANY
-        gateway = serve(world, api + SECURED + "x-apim-token-from: {cookie: t, query: t}",
-                        {"removed": api + OPEN + "x-apim-headers: {request: {remove: [Cookie, Authorization]}}",
-                         "guests": api.replace("get: {}", "get: {x-apim-identify-callers: true}") + SECURED + OPEN})
+        gateway = serve(
+            world,
+            api + SECURED + "x-apim-token-from: {cookie: t, query: t}",
+            {
+                "removed": api + OPEN + "x-apim-headers: {request: {remove: [Cookie, Authorization]}}",
+                "guests": api.replace("get: {}", "get: {x-apim-identify-callers: true}") + SECURED + OPEN,
+            },
+        )
         header = bearer(world, "staff")
         token = header["Authorization"].split()[1]
         assert call(gateway, "/a/x").status == 401 and not service.inputs
         service.status = 401
-        for path, headers in (("/a/x", header), (f"/a/x?t={token}", {}), ("/a/x", {"Cookie": f"a=1; t={token}"}),
-                              ("/guests/x", header), ("/removed/x", header | {"Cookie": f"own={token}"})):
+        for path, headers in (
+            ("/a/x", header),
+            (f"/a/x?t={token}", {}),
+            ("/a/x", {"Cookie": f"a=1; t={token}"}),
+            ("/guests/x", header),
+            ("/removed/x", header | {"Cookie": f"own={token}"}),
+        ):
             response = call(gateway, path, headers)
-            assert response.status == 302 and token not in response.getheader("Location") + json.dumps(service.inputs.pop()), path
+            assert response.status == 302 and token not in response.getheader("Location") + json.dumps(
+                service.inputs.pop()
+            ), path
     return gateway
 
 
 @pytest.mark.story
 def only_2xx_admits_a_call_and_a_denial_reaches_the_caller(world, _):
-    relayed = [("Location", "/login"), ("WWW-Authenticate", "Basic"), ("WWW-Authenticate", "Own"), ("Set-Cookie", "a=1"), ("Set-Cookie", "b=2")]
+    relayed = [
+        ("Location", "/login"),
+        ("WWW-Authenticate", "Basic"),
+        ("WWW-Authenticate", "Own"),
+        ("Set-Cookie", "a=1"),
+        ("Set-Cookie", "b=2"),
+    ]
 
     def result(path, headers=None):
         response = call(gateway, path, headers)
         return response.status, [pair for pair in response.getheaders() if pair[0] in ("X-User", *dict(relayed))]
+
     with running(Service()) as service:
         api = service.extension(**FORWARD) + ANY
-        gateway = serve(world, api + OPEN, {"secured": api + SECURED + "x-apim-errors: problem",
-                                            "web": service.extension(**FORWARD, **SIGN_IN) + ANY + OPEN})
+        gateway = serve(
+            world,
+            api + OPEN,
+            {
+                "secured": api + SECURED + "x-apim-errors: problem",
+                "web": service.extension(**FORWARD, **SIGN_IN) + ANY + OPEN,
+            },
+        )
         service.headers = [*relayed, ("X-User", "ann")]
         for service.status in (200, 202, 204):
             assert result("/a/x") == (200, relayed[3:])
@@ -82,7 +116,12 @@ def only_2xx_admits_a_call_and_a_denial_reaches_the_caller(world, _):
         assert result("/web/x?a=%26&rd=b", {"Host": "shop.test"}) == (302, [("Location", location), *relayed[1:]])
         assert gateway.logged("/web/x", 2)[-1]["reason"] == "sign-in required"
         failures = [(status, relayed) for status in (300, 304, 400, 404, 429, 500)]
-        failures += [(302, []), (302, [("Location", "/a\rb")]), (200, [("X-User", "a\0b")]), (200, [("Set-Cookie", "a\rb")])]
+        failures += [
+            (302, []),
+            (302, [("Location", "/a\rb")]),
+            (200, [("X-User", "a\0b")]),
+            (200, [("Set-Cookie", "a\rb")]),
+        ]
         for service.status, service.headers in failures:
             assert result("/a/x") == (403, []), (service.status, service.headers)
         assert world.backend.requests == before
@@ -95,10 +134,21 @@ def response_headers_come_only_from_the_service_and_count_for_limits(world, _):
     forged = {"X-User": "root", "x_groups": "admin", "X.Groups": "admin"}
     limits = {"resourcePolicies": [{"once": daily(1, per={"header": "X-User"})}]}
     with running(Service()) as service:
-        gateway = serve(world, service.extension(**FORWARD) + OPEN + ANY + "x-apim-rate-limits: [once]", policies=limits)
+        gateway = serve(
+            world, service.extension(**FORWARD) + OPEN + ANY + "x-apim-rate-limits: [once]", policies=limits
+        )
         assert identity(call(gateway, "/a/x", forged)) == []
-        service.headers = [("X-User", "ann"), ("X-Groups", "a"), ("x-groups", "b"), ("Y-User", "unlisted"), ("Set-Cookie", "a=1")]
-        assert identity(call(gateway, "/a/x", forged | {"Connection": "X-User"})) == [("x-groups", "a, b"), ("x-user", "ann")]
+        service.headers = [
+            ("X-User", "ann"),
+            ("X-Groups", "a"),
+            ("x-groups", "b"),
+            ("Y-User", "unlisted"),
+            ("Set-Cookie", "a=1"),
+        ]
+        assert identity(call(gateway, "/a/x", forged | {"Connection": "X-User"})) == [
+            ("x-groups", "a, b"),
+            ("x-user", "ann"),
+        ]
         response = call(gateway, "/a/x", {"X-User": "bob"})
         assert (response.status, response.getheader("Set-Cookie")) == (429, "a=1")
     return gateway
@@ -113,6 +163,7 @@ def the_cache_keeps_signed_in_users_apart_and_stores_no_cookie(world, _):
         response = call(gateway, path)
         assert (response.status, response.getheader("Set-Cookie")) == (200, cookie)
         return response.body
+
     with running(Service()) as service:
         gateway = serve(world, service.extension(**FORWARD) + CACHED + OPEN + ANY)
         assert body("ann", "s=1") == body("ann") == body("ann", "s=2") != body("bob")
@@ -147,7 +198,10 @@ def a_team_cannot_change_how_the_service_of_a_policy_is_read(world, _):
         service.body = {"result": False}
         policies = [{"name": "company", "overrides": {"authorization": service.setting()}}]
         gateway = serve(world, service.extension(**FORWARD, **SIGN_IN) + SECURED + ANY, api={"apiPolicies": policies})
-        assert call(gateway, "/a/x", bearer(world, "staff") | {"Cookie": "a=1"}).status == 403 and service.inputs.pop()["headers"] == {}
+        assert (
+            call(gateway, "/a/x", bearer(world, "staff") | {"Cookie": "a=1"}).status == 403
+            and service.inputs.pop()["headers"] == {}
+        )
     return gateway
 
 
@@ -178,7 +232,12 @@ def operations_are_closed_if_opa_displaces_forward_authentication(world, _):
 def callers_cannot_send_displaced_response_headers(world, _):
     with running(Service()) as service:
         service.headers = [("X-User", "ann")]
-        policies = [{"name": "company", "overrides": {"authorization": service.setting(protocol="forward", responseHeaders=["x-user"])}}]
+        policies = [
+            {
+                "name": "company",
+                "overrides": {"authorization": service.setting(protocol="forward", responseHeaders=["x-user"])},
+            }
+        ]
         gateway = serve(world, service.extension(**FORWARD) + OPEN + ANY, api={"apiPolicies": policies})
         assert identity(call(gateway, "/a/x", {"X-User": "root", "X-Groups": "admin"})) == [("x-user", "ann")]
     return gateway

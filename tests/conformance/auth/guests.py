@@ -1,4 +1,5 @@
 """Guests and members on one operation (identifyCallers). permissions/ crosses the setting with every credential and guard."""
+
 import pytest
 
 from support.calls import bearer, call, expect
@@ -16,8 +17,14 @@ def serve(world, text, policies=None, **fields):
 
 @pytest.mark.story
 def the_backend_of_guests_learns_only_verified_identities(world, _):
-    gateway = serve(world, ANY, headers={"request": {"fromClaims": {"X-User": "sub"}}}, authHeader={"name": "X-Token"},
-                    tokenFrom={"cookie": "session"}, forwardToken=True)
+    gateway = serve(
+        world,
+        ANY,
+        headers={"request": {"fromClaims": {"X-User": "sub"}}},
+        authHeader={"name": "X-Token"},
+        tokenFrom={"cookie": "session"},
+        forwardToken=True,
+    )
     token = bearer(world, "staff", sub="ann")["Authorization"]
     cookie = {"Cookie": "session=" + token.removeprefix("Bearer ")}
     identity = {"x-user", "authorization", "x-token", "cookie"}
@@ -58,8 +65,20 @@ def guests_and_members_share_no_cached_response(world, _):
 
 @pytest.mark.story
 def a_policy_treats_an_operation_for_guests_as_open(world, _):
-    gateway = serve(world, "paths: {/feed: {get: {}}, /other: {get: {}}}", apiPolicies=[{"name": "p", "openOperations": ["GET /feed"]}])
-    expect(gateway, [("/feed", {}, 200), ("/feed", bearer(world, "partner"), 401), ("/other", {}, 401), ("/other", bearer(world, "staff"), 200)])
+    gateway = serve(
+        world,
+        "paths: {/feed: {get: {}}, /other: {get: {}}}",
+        apiPolicies=[{"name": "p", "openOperations": ["GET /feed"]}],
+    )
+    expect(
+        gateway,
+        [
+            ("/feed", {}, 200),
+            ("/feed", bearer(world, "partner"), 401),
+            ("/other", {}, 401),
+            ("/other", bearer(world, "staff"), 200),
+        ],
+    )
     return gateway
 
 
@@ -75,7 +94,9 @@ def guests_and_members_use_one_tool(world, _):
 
 @pytest.mark.story
 def a_guest_loses_its_cookie_even_if_credentials_are_kept(world, _):
-    gateway = world.gateway(contract(world, ANY, api=FIELDS | {"tokenFrom": {"cookie": "session"}}, settings={"removeAuthHeader": False})).start()
+    gateway = world.gateway(
+        contract(world, ANY, api=FIELDS | {"tokenFrom": {"cookie": "session"}}, settings={"removeAuthHeader": False})
+    ).start()
     cookie = "a=1; session=" + bearer(world, "staff")["Authorization"].removeprefix("Bearer ")
     assert ("cookie", cookie) in seen(call(gateway, "/a/feed", {"Cookie": cookie}))
     assert ("cookie", "a=1") in seen(call(gateway, "/a/feed", {"Cookie": cookie, "Origin": "https://other.test"}))

@@ -1,4 +1,5 @@
 """Stories of the portal's live state: revoked tokens and keys, blocked APIs."""
+
 import os
 import re
 import signal
@@ -45,7 +46,9 @@ def what_the_portal_revokes_is_refused_within_five_seconds(world, _):
 
     gateway.stop(signal.SIGTERM)
     gateway.start()
-    assert gateway.in_each_worker(lambda: refused(gateway, first) and refused(gateway, second)), "the list stays over a restart without the portal"
+    assert gateway.in_each_worker(lambda: refused(gateway, first) and refused(gateway, second)), (
+        "the list stays over a restart without the portal"
+    )
     assert not refused(gateway, third)
     with running(Portal(port, "k3.third")):
         delays.append(wait_for_refusal(gateway, third))
@@ -85,7 +88,10 @@ def a_key_of_the_portal_ends_with_its_opaque_tokens_and_api_keys(world, _):
     key = api_key(jti="k1.long")
     with running(Portal(port)) as portal:
         gateway = started(world, port)
-        statuses = lambda: (get(gateway, "/users/opaque", "good-one")[0], get(gateway, "/users/key", headers={"x-pet-key": key})[0])
+        statuses = lambda: (
+            get(gateway, "/users/opaque", "good-one")[0],
+            get(gateway, "/users/key", headers={"x-pet-key": key})[0],
+        )
         assert gateway.in_each_worker(lambda: statuses() == (200, 200))
         portal.lines = ["shop.*", "k1.long"]
         gateway.wait_in_each_worker("both refusals", lambda: statuses() == (401, 401))
@@ -110,8 +116,12 @@ def an_api_that_the_portal_blocks_is_closed_until_it_is_unblocked(world, _):
 @pytest.mark.story
 def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it takes long
     port = free_port()
-    with running(Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")) as portal:
-        gateway = world.gateway(PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()).start()
+    with running(
+        Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")
+    ) as portal:
+        gateway = world.gateway(
+            PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()
+        ).start()
         assert refused(gateway, a_token(world, "k1.one")), "a gateway is healthy after it has the list"
         wait("four requests", lambda: len(portal.requests) >= 4)
         connections, paths, statuses = zip(*portal.requests, strict=True)
@@ -119,8 +129,13 @@ def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it
         assert statuses == (200,) + (304,) * (len(statuses) - 1), portal.requests
         wait("a 304 to renew the list", lambda: gateway.metric("gateway_portal_list_age_seconds") <= 1)
         assert gateway.metric("gateway_portal_failures_total") == 0
-    wait("a failure and the list's age", lambda: gateway.metric("gateway_portal_failures_total") > 0
-         and gateway.metric("gateway_portal_list_age_seconds") > 5)
+    wait(
+        "a failure and the list's age",
+        lambda: (
+            gateway.metric("gateway_portal_failures_total") > 0
+            and gateway.metric("gateway_portal_list_age_seconds") > 5
+        ),
+    )
     return gateway
 
 
@@ -140,6 +155,7 @@ def the_first_version_of_the_list_is_used_only_until_the_portal_has_the_second(w
 
     def refusals():
         return [refused(gateway, key) for key in keys]
+
     with running(Portal(port, f"{CLIENT}-1k.*")) as portal:
         portal.has_v2 = False
         gateway = started(world, port, GATEWAY_WORKERS="1")
@@ -190,19 +206,31 @@ def without_end(out):
 BROKEN = {
     "timed out": slowly,
     "status 500, expected 200": lambda out: out.write(head("500 Internal Server Error", *LIST, "Content-Length: 0")),
-    "status 302, expected 200": lambda out: out.write(head("302 Found", *LIST, "Location: /elsewhere", "Content-Length: 0")),
+    "status 302, expected 200": lambda out: out.write(
+        head("302 Found", *LIST, "Location: /elsewhere", "Content-Length: 0")
+    ),
     "the response is too long": without_end,
     "the response is truncated": lambda out: out.write(head("200 OK", *LIST, "Content-Length: 100") + b"none\n"),
     "the response is not HTTP": lambda out: out.write(b"none\n" * 10),
-    "the response is not text/plain": lambda out: out.write(head("200 OK", "Content-Type: text/html", 'ETag: "1"', "Content-Length: 5") + b"none\n"),
-    "the response has no valid ETag": lambda out: out.write(head("200 OK", "Content-Type: text/plain", "Content-Length: 5") + b"none\n"),
+    "the response is not text/plain": lambda out: out.write(
+        head("200 OK", "Content-Type: text/html", 'ETag: "1"', "Content-Length: 5") + b"none\n"
+    ),
+    "the response has no valid ETag": lambda out: out.write(
+        head("200 OK", "Content-Type: text/plain", "Content-Length: 5") + b"none\n"
+    ),
     "the response has no Content-Length": lambda out: out.write(head("200 OK", *LIST) + b"none\n"),
-    "the response has control characters": lambda out: out.write(head("200 OK", *LIST, "Content-Length: 5") + b"\0\1\2\3\n"),
+    "the response has control characters": lambda out: out.write(
+        head("200 OK", *LIST, "Content-Length: 5") + b"\0\1\2\3\n"
+    ),
 }
 
 
 def errors(gateway):
-    return [line for line in gateway.err_path.read_text().splitlines() if re.search(r"\[(warn|error|crit|alert|emerg)\]", line)]
+    return [
+        line
+        for line in gateway.err_path.read_text().splitlines()
+        if re.search(r"\[(warn|error|crit|alert|emerg)\]", line)
+    ]
 
 
 @pytest.mark.story
@@ -210,8 +238,12 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # 
     port = free_port()
     token = a_token(world, "k1.one")
     failures = lambda: gateway.metric("gateway_portal_failures_total")
-    with running(Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")) as portal:
-        gateway = world.gateway(PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()).start()
+    with running(
+        Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")
+    ) as portal:
+        gateway = world.gateway(
+            PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()
+        ).start()
         assert refused(gateway, token)
         before, failed = len(errors(gateway)), failures()  # a first request may have timed out
         portal.broken = [answer for answer in BROKEN.values() for _ in range(2)]
@@ -221,6 +253,7 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # 
             """Without a restart, which the gateway might notice and log."""
             portal.context = tls_server(world.folder / "untrusted.crt", world.folder / "untrusted.key")
             last(out)
+
         portal.broken.append(becomes_a_stranger)
         served_during_a_fetch = False
         while failures() - failed < 2 * len(BROKEN):
@@ -232,7 +265,11 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # 
         asked, portal.lines = len(portal.requests), []
         wait("more failures", lambda: failures() - failed >= 2 * len(BROKEN) + 3)
         assert gateway.in_each_worker(lambda: refused(gateway, token)) and len(portal.requests) == asked
-        for line, cause in zip(errors(gateway)[before:], [*BROKEN, "the server's certificate is not trusted: self-signed certificate"], strict=True):
+        for line, cause in zip(
+            errors(gateway)[before:],
+            [*BROKEN, "the server's certificate is not trusted: self-signed certificate"],
+            strict=True,
+        ):
             assert f'portal "https://tls.test:{port}/gateway/live": {cause}' in line, (cause, line)
         assert served_during_a_fetch, "requests wait for the portal"
         portal.context = trusted
@@ -254,8 +291,13 @@ def a_gateway_without_a_portal_asks_nobody(world, _):
 
 @pytest.mark.story
 def a_gateway_serves_while_its_portal_cannot_be_trusted_or_found(world, _):  # full (wide): it takes long
-    for environment, told in (({"PORTAL_LIVE_URL": f"https://tls.test:{world.refused}/live", "PORTAL_CA": "no certificate"}, "PORTAL_CA contains no valid PEM certificate"),
-                              ({"PORTAL_LIVE_URL": "http://nowhere.test/live"}, "DNS lookup failed")):
+    for environment, told in (
+        (
+            {"PORTAL_LIVE_URL": f"https://tls.test:{world.refused}/live", "PORTAL_CA": "no certificate"},
+            "PORTAL_CA contains no valid PEM certificate",
+        ),
+        ({"PORTAL_LIVE_URL": "http://nowhere.test/live"}, "DNS lookup failed"),
+    ):
         gateway = world.gateway(**environment).start()
         assert not refused(gateway, a_token(world, "k1.one"))
         assert told in gateway.err_path.read_text()

@@ -1,4 +1,5 @@
 """The client for the gateway's own calls, seen by a key manager."""
+
 import itertools
 import json
 import ssl
@@ -17,7 +18,9 @@ def tls_server(world, name="server"):
 
 def gateway_for(world, server):
     contract = json.loads(world.contract())
-    next(s for s in contract["schemes"] if s["security"] == "km")["url"] = f"https://tls.test:{server.port}/oauth2/introspect"
+    next(s for s in contract["schemes"] if s["security"] == "km")["url"] = (
+        f"https://tls.test:{server.port}/oauth2/introspect"
+    )
     return world.gateway(json.dumps(contract), GATEWAY_WORKERS="1").start()
 
 
@@ -65,6 +68,7 @@ def own_calls_are_repeated_once_if_a_kept_connection_ends(world, _):
 def own_calls_use_neither_connection_nor_session_after_the_trusted_key_changed(world, _):
     def key_of(certificate):
         return key_manager(openssl("x509", "-in", world.folder / certificate, "-noout", "-pubkey").decode())
+
     with running(tls_server(world, "untrusted")) as server:
         gateway = gateway_for(world, server)
         for credentials in (key_of("ca.crt"), key_manager()):

@@ -1,4 +1,5 @@
 """Which pods are ready while the portal is down."""
+
 import http.client
 
 import pytest
@@ -14,13 +15,17 @@ SECURED = {"paths": {"/secured": {"get": {}}}}
 
 
 def variables(world, port, issuer=CLAIMS["iss"]):
-    return {"PORTAL_LIVE_URL": f"http://127.0.0.1:{port}/gateway/live", "GATEWAY_WORKERS": "1"} | portal_variables(world, issuer)
+    return {"PORTAL_LIVE_URL": f"http://127.0.0.1:{port}/gateway/live", "GATEWAY_WORKERS": "1"} | portal_variables(
+        world, issuer
+    )
 
 
 def health(gateway, path="/health"):
     """Returns the status, if it is the same on the port for calls and on that for metrics."""
-    found = {get(gateway, path, connection=http.client.HTTPConnection(gateway.address, port, timeout=PATIENCE))[0]
-             for port in (gateway.http, gateway.metrics)}
+    found = {
+        get(gateway, path, connection=http.client.HTTPConnection(gateway.address, port, timeout=PATIENCE))[0]
+        for port in (gateway.http, gateway.metrics)
+    }
     return found.pop() if len(found) == 1 else None
 
 
@@ -33,7 +38,9 @@ def grace_outlast(gateway):
 @pytest.mark.story
 def a_pod_with_only_the_portal_s_callers_is_unready_until_it_has_a_list(world, _):
     port = free_port()
-    dedicated = Pod(world, api("/a", world.backend.port, **SECURED), **variables(world, port)).gateway.start("/health?live")
+    dedicated = Pod(world, api("/a", world.backend.port, **SECURED), **variables(world, port)).gateway.start(
+        "/health?live"
+    )
     closed, mixed = (SharedPod(world, **variables(world, port)) for _ in range(2))
     mixed.add("b", api("/b"))
     for pod in (closed, mixed):
@@ -52,7 +59,9 @@ def a_pod_with_only_the_portal_s_callers_is_unready_until_it_has_a_list(world, _
 
 @pytest.mark.story
 def a_pod_without_the_portal_s_callers_is_ready_as_soon_as_it_lives(world, _):
-    gateway = Pod(world, api("/a", world.backend.port, **SECURED), **variables(world, free_port(), "https://portal.test")).gateway
+    gateway = Pod(
+        world, api("/a", world.backend.port, **SECURED), **variables(world, free_port(), "https://portal.test")
+    ).gateway
     assert health(gateway.start("/health?live")) == 200
     return gateway
 
@@ -79,7 +88,9 @@ def a_pod_without_a_list_is_unready_while_a_sibling_has_one(world, _):
 def a_pod_without_a_list_enforces_its_mounted_blocks_until_it_has_one(world, _):
     port, token, blocks = free_port(), a_token(world, "good"), "api:online/a blocked\n"
     environment = variables(world, port, "https://portal.test")
-    dedicated = Pod(world, api("/a", world.backend.port, **SECURED), API_NAMESPACE="online", API_NAME="a", **environment).gateway
+    dedicated = Pod(
+        world, api("/a", world.backend.port, **SECURED), API_NAMESPACE="online", API_NAME="a", **environment
+    ).gateway
     Volume(dedicated.credentials).update({"blocked-documents": blocks})
     shared = SharedPod(world, **environment)
     shared.credentials.update({"blocked-documents": blocks})

@@ -1,4 +1,5 @@
 """Tokens with a shared key (HS256 to HS512), signed by PyJWT and jsonwebtoken."""
+
 import base64
 import hmac
 import json
@@ -20,8 +21,11 @@ from support.world import HERE, base64url, wait
 
 NEW, OLD, STAFF = (f"the-{name}-key-of-this-test-0123456789abcdef" for name in ("new", "old", "staff"))
 BINARY = bytes(range(200, 256)) + b"\0\n"
-DOCUMENT = {"openapi": "3.0.3", "info": {"title": "Shop", "version": "1"},
-            "paths": {f"/{name}": {"get": {}} for name in ("orders", "staff", "admin", "write", "limited", "company")}}
+DOCUMENT = {
+    "openapi": "3.0.3",
+    "info": {"title": "Shop", "version": "1"},
+    "paths": {f"/{name}": {"get": {}} for name in ("orders", "staff", "admin", "write", "limited", "company")},
+}
 
 
 def entry(name, **members):
@@ -46,14 +50,21 @@ class Shop:
         self.write()
         gateway = self.gateway = without_cluster(world)
         with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
-            gateway.process = subprocess.Popen([gateway.binary, self.folder, "--watch"], stdout=log, stderr=err,
-                                               env=gateway.environment | {"GATEWAY_WORKERS": "1"})
+            gateway.process = subprocess.Popen(
+                [gateway.binary, self.folder, "--watch"],
+                stdout=log,
+                stderr=err,
+                env=gateway.environment | {"GATEWAY_WORKERS": "1"},
+            )
         wait("the gateway's health", gateway.is_healthy)
 
     def write(self):
-        manifests = [resource("API", "shop", self.spec), *self.others,
-                     {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "env"}, "stringData": self.keys},
-                     *(resource("Security", name, {"type": "JWT"} | spec) for name, spec in self.securities.items())]
+        manifests = [
+            resource("API", "shop", self.spec),
+            *self.others,
+            {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "env"}, "stringData": self.keys},
+            *(resource("Security", name, {"type": "JWT"} | spec) for name, spec in self.securities.items()),
+        ]
         save(self.folder / "manifests.yaml", "\n---\n".join(map(json.dumps, manifests)))
 
     def status(self, path, headers):
@@ -63,7 +74,10 @@ class Shop:
         """Makes a call that must get 401, and returns the reason in the log."""
         before = len([line for line in self.gateway.log() if line["path"] == path and line["status"] == 401])
         assert self.status(path, headers) == 401
-        return wait("the log line", lambda: [line for line in self.gateway.log() if line["path"] == path and line["status"] == 401][before:])[0]["reason"]
+        return wait(
+            "the log line",
+            lambda: [line for line in self.gateway.log() if line["path"] == path and line["status"] == 401][before:],
+        )[0]["reason"]
 
     def stop(self):
         """No log may contain a key."""
@@ -74,30 +88,46 @@ class Shop:
 
 @pytest.mark.story
 def a_shared_key_accepts_only_its_own_tokens(world, _):
-    shop = Shop(world, {"login": {"securityConfig": [entry("NEW"), entry("BINARY")]}, "staff": entry("STAFF", issuer="office", audience="shop")},
-                operations=[{"match": "GET /staff", "security": ["staff"]}])
+    shop = Shop(
+        world,
+        {
+            "login": {"securityConfig": [entry("NEW"), entry("BINARY")]},
+            "staff": entry("STAFF", issuer="office", audience="shop"),
+        },
+        operations=[{"match": "GET /staff", "security": ["staff"]}],
+    )
     for algorithm in ("HS256", "HS384", "HS512"):
         for key in (NEW, BINARY):
             token = signed(key, algorithm, {"kid": "unknown"})
-            assert [shop.status(path, token) for path in ("/orders", "/orders", "/staff")] == [200, 200, 401], (algorithm, key)
-            assert head_of(shop.gateway, "--http2", "/orders", "-H", "Authorization: " + token["Authorization"])[0] == 200
+            assert [shop.status(path, token) for path in ("/orders", "/orders", "/staff")] == [200, 200, 401], (
+                algorithm,
+                key,
+            )
+            assert (
+                head_of(shop.gateway, "--http2", "/orders", "-H", "Authorization: " + token["Authorization"])[0] == 200
+            )
     staff, customer = (signed(key, iss="office", aud="shop") for key in (STAFF, NEW))
-    assert [shop.status(path, token) for token in (staff, customer) for path in ("/staff", "/orders") * 2] == [200, 401] * 2 + [401, 200] * 2
+    assert [shop.status(path, token) for token in (staff, customer) for path in ("/staff", "/orders") * 2] == [
+        200,
+        401,
+    ] * 2 + [401, 200] * 2
 
     text, mac = signed(NEW)["Authorization"].rsplit(".", 1)
     mac = base64.urlsafe_b64decode(mac + "=")
-    for path, headers, reason in (("/orders", signed(OLD), "signature"),
-                                  ("/orders", signed(shop.keys["BINARY"]), "signature"),
-                                  ("/orders", signed(OLD, exp=1), "signature"),
-                                  ("/orders", signed(NEW, exp=1), "token expired"),
-                                  ("/orders", signed(BINARY, nbf=2**40), "token not yet valid"),
-                                  ("/orders", signed(NEW, headers={"crit": ["x"]}), "critical header"),
-                                  ("/orders", {"Authorization": f"{text}.{base64url(mac[:16])}"}, "signature"),
-                                  ("/orders", {"Authorization": f"{text}.{base64url(mac + mac)}"}, "signature"),
-                                  ("/orders", {"Authorization": signed(None, "none")["Authorization"] + base64url(mac)}, "algorithm"),
-                                  ("/staff", signed(STAFF, aud="shop"), "issuer"),
-                                  ("/staff", signed(STAFF, iss="other", aud="shop"), "issuer"),
-                                  ("/staff", signed(STAFF, iss="office"), "audience")):
+    for path, headers, reason in (
+        ("/orders", signed(OLD), "signature"),
+        ("/orders", signed(shop.keys["BINARY"]), "signature"),
+        ("/orders", signed(OLD, exp=1), "signature"),
+        ("/orders", signed(NEW, exp=1), "token expired"),
+        ("/orders", signed(BINARY, nbf=2**40), "token not yet valid"),
+        ("/orders", signed(NEW, headers={"crit": ["x"]}), "critical header"),
+        ("/orders", {"Authorization": f"{text}.{base64url(mac[:16])}"}, "signature"),
+        ("/orders", {"Authorization": f"{text}.{base64url(mac + mac)}"}, "signature"),
+        ("/orders", {"Authorization": signed(None, "none")["Authorization"] + base64url(mac)}, "algorithm"),
+        ("/staff", signed(STAFF, aud="shop"), "issuer"),
+        ("/staff", signed(STAFF, iss="other", aud="shop"), "issuer"),
+        ("/staff", signed(STAFF, iss="office"), "audience"),
+    ):
         assert shop.reason(path, headers) == reason, headers
     shop.stop()
 
@@ -139,14 +169,32 @@ def a_laptop_withdraws_a_shared_key_beside_a_mistake(world, _):
 def a_public_key_is_no_shared_key_beside_one(world, _):
     pem = world.tokens.pem
     certificate = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "public"}, "stringData": {"key.pem": pem}}
-    shop = Shop(world, {"login": {"securityConfig": [{"issuer": "i", "certificate": "public"}, entry("NEW", issuer="i")]},
-                        "company": {"issuer": "i", "certificate": "public"}},
-                [certificate], operations=[{"match": "GET /company", "security": ["company"]}])
+    shop = Shop(
+        world,
+        {
+            "login": {"securityConfig": [{"issuer": "i", "certificate": "public"}, entry("NEW", issuer="i")]},
+            "company": {"issuer": "i", "certificate": "public"},
+        },
+        [certificate],
+        operations=[{"match": "GET /company", "security": ["company"]}],
+    )
     rsa = {"Authorization": "Bearer " + world.tokens.sign({"iss": "i"})}
-    assert [shop.status(path, token) for token in (rsa, signed(NEW, iss="i")) for path in ("/orders", "/company")] == [200, 200, 200, 401]
-    assert shop.reason("/orders", {"Authorization": "Bearer " + world.tokens.sign({"iss": "i", "exp": 1})}) == "token expired"
+    assert [shop.status(path, token) for token in (rsa, signed(NEW, iss="i")) for path in ("/orders", "/company")] == [
+        200,
+        200,
+        200,
+        401,
+    ]
+    assert (
+        shop.reason("/orders", {"Authorization": "Bearer " + world.tokens.sign({"iss": "i", "exp": 1})})
+        == "token expired"
+    )
     # PyJWT refuses to sign with a public key.
-    for algorithm, key in (("HS256", pem.encode()), ("HS256", base64.b64decode("".join(pem.splitlines()[1:-1]))), ("RS256", NEW.encode())):
+    for algorithm, key in (
+        ("HS256", pem.encode()),
+        ("HS256", base64.b64decode("".join(pem.splitlines()[1:-1]))),
+        ("RS256", NEW.encode()),
+    ):
         text = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": algorithm}, {"iss": "i"}))
         forged = {"Authorization": f"Bearer {text}.{base64url(hmac.digest(key, text.encode(), 'sha256'))}"}
         assert [shop.status(path, forged) for path in ("/orders", "/company")] == [401, 401], algorithm
@@ -155,25 +203,52 @@ def a_public_key_is_no_shared_key_beside_one(world, _):
 
 @pytest.mark.story
 def tokens_with_a_shared_key_meet_scopes_claims_limits_and_deny_lists(world, _):
-    limit = resource("RateLimiting", "one", {"type": "advance", "timeUnit": "year", "unitTime": 1, "requestCount": {"limit": 1}, "per": {"claim": "id"}})
+    limit = resource(
+        "RateLimiting",
+        "one",
+        {"type": "advance", "timeUnit": "year", "unitTime": 1, "requestCount": {"limit": 1}, "per": {"claim": "id"}},
+    )
     policy = resource("APIPolicy", "company", {"overrides": {"headers": {"request": {"set": {"X-Company": "acme"}}}}})
-    shop = Shop(world, {"login": entry("NEW", deny=[{"claim": "sub", "values": ["mallory"]}]),
-                        "admin": {"securityConfig": [entry("NEW", claims={"role": ["admin"]}), entry("OLD", claims={"role": ["root"]})]}},
-                [limit, policy], forwardToken=True,
-                operations=[{"match": "GET /write", "scopes": ["write"]}, {"match": "GET /staff", "claims": {"team.name": ["sales"]}},
-                            {"match": "GET /admin", "security": ["admin"]}, {"match": "GET /limited", "rateLimits": ["one"]}])
-    for path, headers, status in (("/write", signed(NEW, scope="read write"), 200), ("/write", signed(NEW, scope="read"), 403),
-                                  ("/staff", signed(NEW, team={"name": "sales"}), 200), ("/staff", signed(NEW), 403),
-                                  ("/admin", signed(NEW, role="admin"), 200), ("/admin", signed(OLD, role="root"), 200),
-                                  ("/admin", signed(OLD, role="admin"), 401),
-                                  ("/orders", signed(NEW, sub="mallory"), 403), ("/orders", signed(NEW, sub="mallory", iss="other"), 403),
-                                  ("/admin", signed(NEW, sub="mallory", role="admin"), 403), ("/admin", signed(OLD, sub="mallory", role="root"), 200)):
+    shop = Shop(
+        world,
+        {
+            "login": entry("NEW", deny=[{"claim": "sub", "values": ["mallory"]}]),
+            "admin": {
+                "securityConfig": [entry("NEW", claims={"role": ["admin"]}), entry("OLD", claims={"role": ["root"]})]
+            },
+        },
+        [limit, policy],
+        forwardToken=True,
+        operations=[
+            {"match": "GET /write", "scopes": ["write"]},
+            {"match": "GET /staff", "claims": {"team.name": ["sales"]}},
+            {"match": "GET /admin", "security": ["admin"]},
+            {"match": "GET /limited", "rateLimits": ["one"]},
+        ],
+    )
+    for path, headers, status in (
+        ("/write", signed(NEW, scope="read write"), 200),
+        ("/write", signed(NEW, scope="read"), 403),
+        ("/staff", signed(NEW, team={"name": "sales"}), 200),
+        ("/staff", signed(NEW), 403),
+        ("/admin", signed(NEW, role="admin"), 200),
+        ("/admin", signed(OLD, role="root"), 200),
+        ("/admin", signed(OLD, role="admin"), 401),
+        ("/orders", signed(NEW, sub="mallory"), 403),
+        ("/orders", signed(NEW, sub="mallory", iss="other"), 403),
+        ("/admin", signed(NEW, sub="mallory", role="admin"), 403),
+        ("/admin", signed(OLD, sub="mallory", role="root"), 200),
+    ):
         assert [shop.status(path, headers) for _ in range(2)] == [status] * 2, (path, headers)
     assert shop.reason("/admin", signed(NEW)) == "claim of the issuer"
     # An issuer that nobody checks cannot give a user a second limit.
-    assert [shop.status("/limited", signed(NEW, **claims)) for claims in ({"id": 1}, {"id": 1, "iss": "other"}, {"id": 2})] == [200, 429, 200]
+    assert [
+        shop.status("/limited", signed(NEW, **claims)) for claims in ({"id": 1}, {"id": 1, "iss": "other"}, {"id": 2})
+    ] == [200, 429, 200]
     token = signed(NEW, iss="other")
-    assert {("authorization", token["Authorization"]), ("x-company", "acme")} <= set(seen(call(shop.gateway, "/company", token)))
+    assert {("authorization", token["Authorization"]), ("x-company", "acme")} <= set(
+        seen(call(shop.gateway, "/company", token))
+    )
     line = shop.gateway.logged("/company")[0]
     assert (line["issuer"], line["user"]) == ("login", "ann"), line
     shop.stop()
@@ -181,10 +256,17 @@ def tokens_with_a_shared_key_meet_scopes_claims_limits_and_deny_lists(world, _):
 
 @pytest.mark.story
 def routes_without_a_document_accept_a_shared_key(world, _):
-    shop = Shop(world, {"login": entry("NEW"), "staff": entry("STAFF")}, definition=None, operations=None,
-                routes=[{"path": "/*", "open": True}, {"path": "/api/*"}, {"path": "/api/staff/*", "security": ["staff"]}])
-    assert [[shop.status(path, headers) for path in ("/page", "/api/orders", "/api/staff/1")] for headers in ({}, signed(NEW), signed(STAFF))] == [
-        [200, 401, 401], [200, 200, 401], [200, 401, 200]]
+    shop = Shop(
+        world,
+        {"login": entry("NEW"), "staff": entry("STAFF")},
+        definition=None,
+        operations=None,
+        routes=[{"path": "/*", "open": True}, {"path": "/api/*"}, {"path": "/api/staff/*", "security": ["staff"]}],
+    )
+    assert [
+        [shop.status(path, headers) for path in ("/page", "/api/orders", "/api/staff/1")]
+        for headers in ({}, signed(NEW), signed(STAFF))
+    ] == [[200, 401, 401], [200, 200, 401], [200, 401, 200]]
     shop.stop()
 
 
@@ -194,6 +276,7 @@ def a_replaced_shared_key_ends_its_cached_tokens(world, _):
 
     def accepted():
         return [key for key in (OLD, NEW, STAFF) if shop.status("/orders", signed(key)) == 200]
+
     assert accepted() == [OLD]
     shop.securities["login"] = {"securityConfig": [entry("NEW"), entry("OLD")]}
     shop.write()
@@ -209,12 +292,18 @@ def a_replaced_shared_key_ends_its_cached_tokens(world, _):
 
 
 def key_file(key):
-    return json.dumps({"type": "jwt", "entries": [{"sharedKey": "env/KEY", "key": base64.b64encode(key.encode()).decode()}]})
+    return json.dumps(
+        {"type": "jwt", "entries": [{"sharedKey": "env/KEY", "key": base64.b64encode(key.encode()).decode()}]}
+    )
 
 
 @pytest.mark.story
 def a_member_uses_only_the_shared_key_in_its_own_file(world, _):
-    conf = {"version": 9, "api": {"security": ["login"]}, "securities": [{"name": "login", "type": "jwt", "issuers": [{"sharedKey": "env/KEY"}]}]}
+    conf = {
+        "version": 9,
+        "api": {"security": ["login"]},
+        "securities": [{"name": "login", "type": "jwt", "issuers": [{"sharedKey": "env/KEY"}]}],
+    }
     pod = SharedPod(world, GATEWAY_WORKERS="1")
     pod.add("a", api("/a"), conf, {"login": key_file(OLD)})
     pod.add("b", api("/b"), conf, {"login": key_file(STAFF)})
@@ -223,6 +312,7 @@ def a_member_uses_only_the_shared_key_in_its_own_file(world, _):
 
     def both(key):
         return statuses(gateway, "/a/secured", "/b/secured", headers=signed(key))
+
     assert (both(OLD), both(STAFF)) == ([200, 401], [401, 200])
     pod.credentials.update({"a_login.json": key_file(NEW), "a_login.json.version": "second"})
     # The report has the file's version, because a hash would let its readers test a guess.
@@ -240,12 +330,33 @@ def a_member_uses_only_the_shared_key_in_its_own_file(world, _):
 @pytest.mark.story
 def the_check_refuses_a_short_shared_key_without_printing_it(world, _):
     folder = Path(tempfile.mkdtemp(dir=world.folder))
-    (folder / "openapi.json").write_text(json.dumps(DOCUMENT | {"x-wso2-basePath": "/", "x-wso2-production-endpoints": {"urls": ["http://shop"]}}))
-    for namespace, key, status, text in (("shop", NEW, 0, ""), ("shop", NEW + "\n", 0, "ends with a line break"), ("shop", NEW[:31], 1, "less than 32 bytes"),
-                                         ("wso2-system", NEW, 1, "operator's namespace")):
-        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "env", "namespace": namespace}, "stringData": {"NEW": key}}
-        (folder / "login.yaml").write_text(json.dumps(resource("Security", "login", {"type": "JWT"} | entry("NEW"), namespace=namespace)) + "\n---\n" + json.dumps(secret))
-        done = subprocess.run([world.build / "bin/toolkit", "check", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    (folder / "openapi.json").write_text(
+        json.dumps(DOCUMENT | {"x-wso2-basePath": "/", "x-wso2-production-endpoints": {"urls": ["http://shop"]}})
+    )
+    for namespace, key, status, text in (
+        ("shop", NEW, 0, ""),
+        ("shop", NEW + "\n", 0, "ends with a line break"),
+        ("shop", NEW[:31], 1, "less than 32 bytes"),
+        ("wso2-system", NEW, 1, "operator's namespace"),
+    ):
+        secret = {
+            "apiVersion": "v1",
+            "kind": "Secret",
+            "metadata": {"name": "env", "namespace": namespace},
+            "stringData": {"NEW": key},
+        }
+        (folder / "login.yaml").write_text(
+            json.dumps(resource("Security", "login", {"type": "JWT"} | entry("NEW"), namespace=namespace))
+            + "\n---\n"
+            + json.dumps(secret)
+        )
+        done = subprocess.run(
+            [world.build / "bin/toolkit", "check", folder],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
         assert done.returncode == status and text in done.stdout and NEW[:31] not in done.stdout, done
 
 
@@ -256,7 +367,15 @@ def tokens_of_jsonwebtoken_are_accepted(world, _):  # full (wide): it needs json
             for (const options of [{}, {algorithm: "HS384", expiresIn: "1h"}, {algorithm: "HS512", issuer: "shop"}, {expiresIn: "-1h"}])
                 console.log(sign({id: 7, name: "Zoë"}, key, options));"""
     shop = Shop(world, {"login": {"securityConfig": [entry("NEW"), entry("BINARY")]}})
-    tokens = subprocess.check_output(["node", "-e", script, NEW, shop.keys["BINARY"]], text=True,
-                                     env=os.environ | {"NODE_PATH": str(HERE.parent.parent / "build/tools/jsonwebtoken/node_modules")}).split()
-    assert [shop.status("/orders", {"Authorization": "Bearer " + token}) for token in tokens] == [200, 200, 200, 401] * 2
+    tokens = subprocess.check_output(
+        ["node", "-e", script, NEW, shop.keys["BINARY"]],
+        text=True,
+        env=os.environ | {"NODE_PATH": str(HERE.parent.parent / "build/tools/jsonwebtoken/node_modules")},
+    ).split()
+    assert [shop.status("/orders", {"Authorization": "Bearer " + token}) for token in tokens] == [
+        200,
+        200,
+        200,
+        401,
+    ] * 2
     shop.stop()

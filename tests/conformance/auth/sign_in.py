@@ -1,4 +1,5 @@
 """signIn, and what forward authentication does with scripts, other sites, last slashes and a second service."""
+
 import itertools
 import json
 
@@ -13,11 +14,21 @@ from support.shared import SharedPod, api
 from support.traffic import ANY, SECURED, daily, seen, serve, url
 from support.world import free_port, running, wait
 
-FORWARD = {"protocol": "forward", "headers": ["Cookie"], "responseHeaders": ["X-User", "X-Groups"], "signInUrl": "https://login.test/start"}
+FORWARD = {
+    "protocol": "forward",
+    "headers": ["Cookie"],
+    "responseHeaders": ["X-User", "X-Groups"],
+    "signInUrl": "https://login.test/start",
+}
 REQUIRED = {"match": "*", "signIn": True}
 HEALTH = {"match": "GET /ping", "open": True, "signIn": False}
 PATHS = "paths: {/ping: {get: {operationId: ping}}, /x: {get: {operationId: show}, post: {}}}\n"
-WEBSOCKET = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA=="}
+WEBSOCKET = {
+    "Connection": "Upgrade",
+    "Upgrade": "websocket",
+    "Sec-WebSocket-Version": "13",
+    "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA==",
+}
 FORGED = {"X-User": "root", "x_groups": "admin"}
 BOTH_FORMS = [("{name}, with signIn", REQUIRED), ("{name}, with open", {"match": "*", "open": True})]
 
@@ -69,7 +80,9 @@ def a_member_refuses_all_calls_once_the_policy_with_its_sign_in_is_deleted(world
 def a_block_refuses_an_api_that_has_only_a_sign_in(world, _):
     with running(Service(), Portal(free_port())) as (service, portal):
         environment = API | {"PORTAL_LIVE_URL": url(portal.server_address[1]) + "/gateway/live"}
-        gateway = serve(world, service.extension(**FORWARD) + PATHS, environment=environment, api={"operations": [REQUIRED, HEALTH]})
+        gateway = serve(
+            world, service.extension(**FORWARD) + PATHS, environment=environment, api={"operations": [REQUIRED, HEALTH]}
+        )
         wait("a call", lambda: call(gateway, "/a/x").status == 200)
         portal.lines = ["api:online/store blocked"]
         wait("the block", lambda: curl(gateway, "/a/x") == (401, 900907))
@@ -84,27 +97,46 @@ def another_site_cannot_act_with_a_sign_in(world, _):
         cors = {"allowOrigins": ["https://app.test"], "allowCredentials": True}
         gateway = serve(world, service.extension(**FORWARD) + PATHS, api={"operations": [REQUIRED], "cors": cors})
         for method, headers, status in [
-                ("POST", cookie, 200), ("POST", cookie | {"Origin": "https://shop.test"}, 200), ("POST", cookie | {"Origin": "https://app.test"}, 200),
-                ("POST", cookie | other, 401), ("POST", cookie | {"Origin": "null"}, 401), ("POST", cookie | {"Sec-Fetch-Site": "same-site"}, 401),
-                ("POST", other | {"Authorization": "Basic YTpi"}, 401), ("POST", other | {"Authorization": "Bearer t"}, 200),
-                ("GET", cookie | {"Sec-Fetch-Site": "cross-site", "Referer": "https://login.test/"}, 200),
-                ("GET", cookie | WEBSOCKET | other, 401), ("GET", cookie | WEBSOCKET | {"Origin": "https://shop.test"}, 200)]:
+            ("POST", cookie, 200),
+            ("POST", cookie | {"Origin": "https://shop.test"}, 200),
+            ("POST", cookie | {"Origin": "https://app.test"}, 200),
+            ("POST", cookie | other, 401),
+            ("POST", cookie | {"Origin": "null"}, 401),
+            ("POST", cookie | {"Sec-Fetch-Site": "same-site"}, 401),
+            ("POST", other | {"Authorization": "Basic YTpi"}, 401),
+            ("POST", other | {"Authorization": "Bearer t"}, 200),
+            ("GET", cookie | {"Sec-Fetch-Site": "cross-site", "Referer": "https://login.test/"}, 200),
+            ("GET", cookie | WEBSOCKET | other, 401),
+            ("GET", cookie | WEBSOCKET | {"Origin": "https://shop.test"}, 200),
+        ]:
             assert statuses(gateway, "/a/x", headers, method) == {status}, (method, headers)
     return gateway
 
 
 @pytest.mark.story
 def the_list_of_tools_needs_the_sign_in(world, _):
-    messages = [("tools/list", None), *(("tools/call", {"name": name, "arguments": arguments})
-                                        for name, arguments in (("show", {}), ("show", {"wrong": 1})))]
+    messages = [
+        ("tools/list", None),
+        *(
+            ("tools/call", {"name": name, "arguments": arguments})
+            for name, arguments in (("show", {}), ("show", {"wrong": 1}))
+        ),
+    ]
     with running(Service(), Service()) as (service, opa):
-        fields = {"operations": [REQUIRED, {"match": "ping", "signIn": False}], "mcp": {"enabled": True},
-                  "headers": {"request": {"fromClaims": {"X-Sub": "sub"}}}, "apiPolicies": [{"name": "p", "overrides": {"authorization": opa.setting()}}]}
+        fields = {
+            "operations": [REQUIRED, {"match": "ping", "signIn": False}],
+            "mcp": {"enabled": True},
+            "headers": {"request": {"fromClaims": {"X-Sub": "sub"}}},
+            "apiPolicies": [{"name": "p", "overrides": {"authorization": opa.setting()}}],
+        }
         setting = service.extension(**FORWARD | {"headers": ["Cookie", "Authorization", "X-Sub"]})
         gateway = serve(world, setting + SECURED + PATHS, {"none": PATHS}, api=fields)
 
         def tools(headers):
-            return [tool["name"] for tool in mcp_tools.rpc(gateway, "tools/list", headers=headers).json["result"]["tools"]]
+            return [
+                tool["name"] for tool in mcp_tools.rpc(gateway, "tools/list", headers=headers).json["result"]["tools"]
+            ]
+
         assert tools({"Cookie": "s=1"}) == ["show"] and not opa.inputs
         assert [(got["x-forwarded-uri"], got["cookie"]) for got in service.inputs] == [("/a/mcp", "s=1")]
         for service.status, message in itertools.product((200, 401), messages):
@@ -119,9 +151,14 @@ def the_default_limit_of_a_sign_in_counts_by_user_or_else_by_address(world, _):
     def status(user, source):
         service.headers = [("X-User", user), ("X-Groups", source)]
         return call(gateway, "/a/x", {"X-User": str(len(service.inputs))}, source=source).status
+
     with running(Service()) as service:
-        gateway = serve(world, service.extension(**FORWARD) + PATHS, api={"operations": [REQUIRED]},
-                        policies={"subscriptionPolicies": [{"Unauthenticated": daily(1)}]})
+        gateway = serve(
+            world,
+            service.extension(**FORWARD) + PATHS,
+            api={"operations": [REQUIRED]},
+            policies={"subscriptionPolicies": [{"Unauthenticated": daily(1)}]},
+        )
         assert [status("ann", "127.0.0.1"), status("bob", "127.0.0.1"), status("ann", "127.0.0.2")] == [200, 200, 429]
         assert [status("", "127.0.0.1"), status("", "127.0.0.2"), status("", "127.0.0.1")] == [200, 200, 429]
     return gateway
@@ -133,8 +170,14 @@ def only_a_navigation_is_sent_to_the_sign_in(world, _, rule):
     with running(Service()) as service:
         gateway = serve(world, service.extension(**FORWARD) + PATHS, api={"operations": [rule]})
         service.status = 401
-        for method, headers, status in [("GET", page, 302), ("GET", {"Accept": "*/*"}, 302), ("POST", page, 401), ("GET", WEBSOCKET, 401),
-                                        ("GET", page | {"Sec-Fetch-Mode": "cors"}, 401), ("GET", {"Accept": "application/json, */*"}, 401)]:
+        for method, headers, status in [
+            ("GET", page, 302),
+            ("GET", {"Accept": "*/*"}, 302),
+            ("POST", page, 401),
+            ("GET", WEBSOCKET, 401),
+            ("GET", page | {"Sec-Fetch-Mode": "cors"}, 401),
+            ("GET", {"Accept": "application/json, */*"}, 401),
+        ]:
             assert statuses(gateway, "/a/x", headers, method) == {status}, (method, headers)
         service.status, service.headers = 303, [("Location", "/login")]
         script = {"accept": "application/json", "x-requested-with": "XMLHttpRequest"}
@@ -144,14 +187,22 @@ def only_a_navigation_is_sent_to_the_sign_in(world, _, rule):
 
 @pytest.mark.story(variants=BOTH_FORMS)
 def the_sign_in_service_gets_one_spelling_of_each_path(world, _, rule):
-    examples = {"/": "/a/", "/pay": "/a/pay", "/list/": "/a/list/", "/u/{id}/k:v": "/a/u/7/k:v", "/files/*": "/a/files/"}
+    examples = {
+        "/": "/a/",
+        "/pay": "/a/pay",
+        "/list/": "/a/list/",
+        "/u/{id}/k:v": "/a/u/7/k:v",
+        "/files/*": "/a/files/",
+    }
     paths = {path: {"get": {}} for path in examples} | {"/pay/": {"post": {}}}
     with running(Service()) as service:
         gateway = serve(world, service.extension(**FORWARD) + f"paths: {json.dumps(paths)}", api={"operations": [rule]})
         for path in examples.values():
             bare = path.rstrip("/")
-            escaped = [f"{bare[:i]}%{ord(c):02x}{bare[i + 1:]}" for i, c in enumerate(bare)]
-            for stem, end in itertools.product([bare, bare.upper(), *escaped], ["", "/", "//", "/.", ";x", "%2F", ".json"]):
+            escaped = [f"{bare[:i]}%{ord(c):02x}{bare[i + 1 :]}" for i, c in enumerate(bare)]
+            for stem, end in itertools.product(
+                [bare, bare.upper(), *escaped], ["", "/", "//", "/.", ";x", "%2F", ".json"]
+            ):
                 if call(gateway, stem + end + "?q=/").status == 200:
                     assert service.inputs.pop()["x-forwarded-uri"] == path + "?q=/", stem + end
             assert call(gateway, bare).status == call(gateway, bare + "/").status == 200
@@ -163,15 +214,22 @@ def the_sign_in_service_gets_one_spelling_of_each_path(world, _, rule):
 @pytest.mark.story(variants=BOTH_FORMS)
 def an_override_and_the_sign_in_of_a_team_must_both_admit(world, _, rule):
     with running(Service(), Service()) as (company, team):
-        overrides = {"authorization": company.setting(protocol="forward", responseHeaders=["X-User"]), "headers": {"request": {"remove": ["Y-User"]}}}
+        overrides = {
+            "authorization": company.setting(protocol="forward", responseHeaders=["X-User"]),
+            "headers": {"request": {"remove": ["Y-User"]}},
+        }
         own = team.extension(**FORWARD | {"responseHeaders": ["X-User", "X-Groups", "Y-User"]})
-        gateway = serve(world, own + ANY, api={"operations": [rule], "apiPolicies": [{"name": "p", "overrides": overrides}]})
+        gateway = serve(
+            world, own + ANY, api={"operations": [rule], "apiPolicies": [{"name": "p", "overrides": overrides}]}
+        )
         for company.status, team.status in itertools.product((500, 403, 200), repeat=2):
             assert statuses(gateway, "/a/x", {}, "POST") == {200 if company.status == team.status == 200 else 403}
         company.headers = [("X-User", "ann"), ("Set-Cookie", "a=1")]
         team.headers = [("X-User", "root"), ("Y-User", "root"), ("X-Groups", "hr"), ("Set-Cookie", "b=2")]
         response = call(gateway, "/a/x", FORGED | {"Cookie": "s=1"})
-        assert identity(response) == {"x-user": "ann", "x-groups": "hr"} and response.getheader("Set-Cookie") == "a=1, b=2"
+        assert (
+            identity(response) == {"x-user": "ann", "x-groups": "hr"} and response.getheader("Set-Cookie") == "a=1, b=2"
+        )
         assert company.inputs[-1]["cookie"] == team.inputs[-1]["cookie"] == "s=1"
     return gateway
 
@@ -180,7 +238,12 @@ def an_override_and_the_sign_in_of_a_team_must_both_admit(world, _, rule):
 def sign_in_false_never_skips_the_service_of_a_policy(world, _, protocol):
     with running(Service(), Service()) as (company, team):
         policy = {"name": "p", "overrides": {"authorization": company.setting(protocol=protocol)}}
-        gateway = serve(world, team.extension(**FORWARD) + PATHS, {"plain": PATHS}, api={"operations": [REQUIRED, HEALTH], "apiPolicies": [policy]})
+        gateway = serve(
+            world,
+            team.extension(**FORWARD) + PATHS,
+            {"plain": PATHS},
+            api={"operations": [REQUIRED, HEALTH], "apiPolicies": [policy]},
+        )
         team.status = 403
         assert identity(call(gateway, "/a/ping", FORGED)) == {} and call(gateway, "/a/x").status == 403
         company.status = 403

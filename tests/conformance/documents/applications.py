@@ -1,4 +1,5 @@
 """Real applications with their unchanged documents and official clients, from `report` to `enforce`."""
+
 import contextlib
 import json
 import os
@@ -43,14 +44,20 @@ def application(port, probe, *command, **options):
 def three_steps(world, document, port, base_path, client, routes, invalid):
     """client(url) returns the results of its steps. invalid: five requests that must still be refused."""
     folder = Path(tempfile.mkdtemp(dir=world.folder))
-    spec = {"basePath": base_path, "backends": [{"url": f"http://127.0.0.1:{port}{base_path}"}], "operations": [{"match": "*", "open": True}]}
+    spec = {
+        "basePath": base_path,
+        "backends": [{"url": f"http://127.0.0.1:{port}{base_path}"}],
+        "operations": [{"match": "*", "open": True}],
+    }
     (folder / "openapi.json").write_text(document)
-    (folder / "routes.json").write_text(json.dumps({"overlay": "1.1.0", "actions": [{"target": "$.paths", "update": routes}]}))
+    (folder / "routes.json").write_text(
+        json.dumps({"overlay": "1.1.0", "actions": [{"target": "$.paths", "update": routes}]})
+    )
     direct = client(f"http://127.0.0.1:{port}")
     with served(world, folder, spec, "report", ["routes"]) as gateway:
         assert client(f"http://127.0.0.1:{gateway.http}") == direct
     overlay = learn(world, folder, "learned")
-    assert "# Not " not in overlay, overlay[overlay.index("# Not "):]
+    assert "# Not " not in overlay, overlay[overlay.index("# Not ") :]
     with served(world, folder, spec, "enforce", ["routes", "learned"]) as gateway:
         assert client(f"http://127.0.0.1:{gateway.http}") == direct
         for method, path, body in invalid:
@@ -67,29 +74,80 @@ def real_applications_gitea_works_under_enforce(world, _):
     with tempfile.TemporaryDirectory() as home:
         Path(home, "app.ini").write_text(
             f"[server]\nHTTP_ADDR=127.0.0.1\nHTTP_PORT={port}\nDISABLE_SSH=true\nOFFLINE_MODE=true\n[database]\nDB_TYPE=sqlite3\n"
-            "[security]\nINSTALL_LOCK=true\nPASSWORD_HASH_ALGO=pbkdf2_v1\n[cron.update_checker]\nENABLED=false\n")
+            "[security]\nINSTALL_LOCK=true\nPASSWORD_HASH_ALGO=pbkdf2_v1\n[cron.update_checker]\nENABLED=false\n"
+        )
         gitea = [shutil.copy(TOOLS / "bin/gitea", home), "--work-path", home, "--config", f"{home}/app.ini"]
         options = {"cwd": home, "env": os.environ | {"HOME": home}}
         if os.getuid() == 0:  # Gitea does not run as root
             output("chown", "-R", "nobody", home)
             options["user"] = "nobody"
         with application(port, "/swagger.v1.json", *gitea, "web", **options) as document:
-            output(*gitea, "admin", "user", "create", "--username=alice", "--password=wonderland", "--email=a@example.test", "--must-change-password=false", **options)
-            three_steps(world, document, port, "/api/v1", lambda url: output(TOOLS / "bin/gitea-client", url, "alice", "wonderland"),
-                        {"/repos/{owner}/{repo}/contents/*": {"post": ANY}, "/repos/{owner}/{repo}/raw/*": {"get": ANY}},
-                        [("POST", "/user/repos", {}), ("POST", "/user/repos", {"name": "a", "trust_model": "blind"}), ("GET", "/user/repos?page=x", None),
-                         ("POST", "/repos/a/b/issues", {"title": None}), ("POST", "/repos/a/b/issues", {"title": "a", "due_date": "soon"})])
+            output(
+                *gitea,
+                "admin",
+                "user",
+                "create",
+                "--username=alice",
+                "--password=wonderland",
+                "--email=a@example.test",
+                "--must-change-password=false",
+                **options,
+            )
+            three_steps(
+                world,
+                document,
+                port,
+                "/api/v1",
+                lambda url: output(TOOLS / "bin/gitea-client", url, "alice", "wonderland"),
+                {"/repos/{owner}/{repo}/contents/*": {"post": ANY}, "/repos/{owner}/{repo}/raw/*": {"get": ANY}},
+                [
+                    ("POST", "/user/repos", {}),
+                    ("POST", "/user/repos", {"name": "a", "trust_model": "blind"}),
+                    ("GET", "/user/repos?page=x", None),
+                    ("POST", "/repos/a/b/issues", {"title": None}),
+                    ("POST", "/repos/a/b/issues", {"title": "a", "due_date": "soon"}),
+                ],
+            )
 
 
 @pytest.mark.story
 def real_applications_prefect_works_under_enforce(world, _):
     port = free_port()
-    env = os.environ | {"PREFECT_HOME": str(world.folder / "prefect"), "PREFECT_SERVER_ANALYTICS_ENABLED": "false", "DO_NOT_TRACK": "1", "PREFECT_UI_ENABLED": "false"}
-    with application(port, "/api/openapi.json", TOOLS / "bin/prefect", "server", "start", "--host", "127.0.0.1", "--port", str(port), env=env) as document:
-        three_steps(world, document, port, "/api", lambda url: output(TOOLS / "bin/python", "-P", HERE / "sdk/prefect_flow.py", env=env | {"PREFECT_API_URL": f"{url}/api"}),
-                    {"/events/in": {"get": ANY}, "/events/out": {"get": ANY}},
-                    [("POST", "/flows/", {}), ("POST", "/flows/", {"name": None}), ("POST", "/flows/", {"name": "a", "owner": "b"}),
-                     ("POST", "/flow_runs/", {"flow_id": "7"}), ("GET", "/flow_runs/7", None)])
+    env = os.environ | {
+        "PREFECT_HOME": str(world.folder / "prefect"),
+        "PREFECT_SERVER_ANALYTICS_ENABLED": "false",
+        "DO_NOT_TRACK": "1",
+        "PREFECT_UI_ENABLED": "false",
+    }
+    with application(
+        port,
+        "/api/openapi.json",
+        TOOLS / "bin/prefect",
+        "server",
+        "start",
+        "--host",
+        "127.0.0.1",
+        "--port",
+        str(port),
+        env=env,
+    ) as document:
+        three_steps(
+            world,
+            document,
+            port,
+            "/api",
+            lambda url: output(
+                TOOLS / "bin/python", "-P", HERE / "sdk/prefect_flow.py", env=env | {"PREFECT_API_URL": f"{url}/api"}
+            ),
+            {"/events/in": {"get": ANY}, "/events/out": {"get": ANY}},
+            [
+                ("POST", "/flows/", {}),
+                ("POST", "/flows/", {"name": None}),
+                ("POST", "/flows/", {"name": "a", "owner": "b"}),
+                ("POST", "/flow_runs/", {"flow_id": "7"}),
+                ("GET", "/flow_runs/7", None),
+            ],
+        )
 
 
 def amtool_steps(url):
@@ -98,11 +156,20 @@ def amtool_steps(url):
 
     def column(key, *arguments):
         return [item[key] for item in json.loads(amtool(*arguments, "-o", "json"))]
-    results = [amtool("alert", "add", "alertname=disk", "node=a", "--annotation=summary=full"), column("labels", "alert", "query")]
+
+    results = [
+        amtool("alert", "add", "alertname=disk", "node=a", "--annotation=summary=full"),
+        column("labels", "alert", "query"),
+    ]
     silence = amtool("silence", "add", "node=a", "--comment=repair", "--author=alice")
     results += [column("matchers", "silence", "query"), column("labels", "alert", "query", "--silenced", "node=a")]
     amtool("silence", "update", silence, "--comment=longer", "--duration=2h", "--quiet")
-    results += [column("comment", "silence", "query"), amtool("silence", "expire", *column("id", "silence", "query")), amtool("config", "show"), amtool("config", "routes", "test", "node=a")]
+    results += [
+        column("comment", "silence", "query"),
+        amtool("silence", "expire", *column("id", "silence", "query")),
+        amtool("config", "show"),
+        amtool("config", "routes", "test", "node=a"),
+    ]
     return "\n".join(map(repr, results))
 
 
@@ -110,10 +177,32 @@ def amtool_steps(url):
 def real_applications_alertmanager_works_under_enforce(world, _):
     port, program = free_port(), TOOLS / "bin/prometheus-alertmanager"
     text = program.read_bytes().decode("latin-1")  # it contains its document, and does not serve it
-    document = json.JSONDecoder().raw_decode(text, text.rindex('{\n  "consumes"', 0, text.index('"title": "Alertmanager API"')))[0]
+    document = json.JSONDecoder().raw_decode(
+        text, text.rindex('{\n  "consumes"', 0, text.index('"title": "Alertmanager API"'))
+    )[0]
     (world.folder / "alertmanager.yml").write_text("{route: {receiver: none}, receivers: [{name: none}]}")
-    with application(port, "/-/ready", program, f"--config.file={world.folder}/alertmanager.yml", f"--storage.path={world.folder}/alerts",
-                     f"--web.listen-address=127.0.0.1:{port}", "--cluster.listen-address=", cwd=TOOLS):
-        three_steps(world, json.dumps(document), port, "/api/v2", amtool_steps, {},
-                    [("POST", "/alerts", {}), ("POST", "/alerts", [{"labels": {"a": 1}}]), ("POST", "/silences", {}),
-                     ("GET", "/silence/7", None), ("GET", "/alerts?active=x", None)])
+    with application(
+        port,
+        "/-/ready",
+        program,
+        f"--config.file={world.folder}/alertmanager.yml",
+        f"--storage.path={world.folder}/alerts",
+        f"--web.listen-address=127.0.0.1:{port}",
+        "--cluster.listen-address=",
+        cwd=TOOLS,
+    ):
+        three_steps(
+            world,
+            json.dumps(document),
+            port,
+            "/api/v2",
+            amtool_steps,
+            {},
+            [
+                ("POST", "/alerts", {}),
+                ("POST", "/alerts", [{"labels": {"a": 1}}]),
+                ("POST", "/silences", {}),
+                ("GET", "/silence/7", None),
+                ("GET", "/alerts?active=x", None),
+            ],
+        )

@@ -1,4 +1,5 @@
 """Adds the tasks of docs/how-to/common-tasks.md to one running API, and repeats all earlier calls after each."""
+
 import gzip
 import hashlib
 import json
@@ -19,28 +20,39 @@ from support.world import basic, proc_read, running, wait
 PAGE = Path("docs/how-to/common-tasks.md")
 SAY = "/files/special/say"  # the backend responds as the query says
 KEY = "a-key-of-the-billing-job-0123456789"
-DOCUMENT = {"openapi": "3.0.3", "info": {"title": "Shop", "version": "1"}, "paths": {
-    "/status": {"get": {}},
-    "/orders": {"get": {"parameters": [{"name": "page", "in": "query", "schema": {"type": "integer"}}]},
-                "post": {}, "delete": {"operationId": "delete_order"}},
-    "/export": {"get": {"operationId": "export_orders"}},
-    "/hook": {"post": {"operationId": "payment_hook"}},
-    "/photos": {"post": {"operationId": "upload_photo"}},
-    "/refunds": {"post": {"operationId": "create_refund"}},
-    "/admin": {"get": {"tags": ["admin"]}},
-    "/debug": {"get": {"tags": ["internal"]}},
-    "/stock": {"get": {"tags": ["stock"]}},
-    "/customers/{id}/orders": {"get": {}},
-    "/invoices": {"get": {"tags": ["invoices"]}, "post": {"tags": ["invoices"]}},
-    "/invoices/search": {"get": {"tags": ["invoices"], "operationId": "search_invoices"}},
-    "/files/special/websocket": {"get": {"operationId": "order_events"}},
-    SAY: {"get": {}}}}
+DOCUMENT = {
+    "openapi": "3.0.3",
+    "info": {"title": "Shop", "version": "1"},
+    "paths": {
+        "/status": {"get": {}},
+        "/orders": {
+            "get": {"parameters": [{"name": "page", "in": "query", "schema": {"type": "integer"}}]},
+            "post": {},
+            "delete": {"operationId": "delete_order"},
+        },
+        "/export": {"get": {"operationId": "export_orders"}},
+        "/hook": {"post": {"operationId": "payment_hook"}},
+        "/photos": {"post": {"operationId": "upload_photo"}},
+        "/refunds": {"post": {"operationId": "create_refund"}},
+        "/admin": {"get": {"tags": ["admin"]}},
+        "/debug": {"get": {"tags": ["internal"]}},
+        "/stock": {"get": {"tags": ["stock"]}},
+        "/customers/{id}/orders": {"get": {}},
+        "/invoices": {"get": {"tags": ["invoices"]}, "post": {"tags": ["invoices"]}},
+        "/invoices/search": {"get": {"tags": ["invoices"], "operationId": "search_invoices"}},
+        "/files/special/websocket": {"get": {"operationId": "order_events"}},
+        SAY: {"get": {}},
+    },
+}
 
 
 def merged(old, new):
     if not isinstance(old, dict):
         return new
-    return old | {key: old.get(key, []) + value if key in ("operations", "routes") else merged(old.get(key), value) for key, value in new.items()}
+    return old | {
+        key: old.get(key, []) + value if key in ("operations", "routes") else merged(old.get(key), value)
+        for key, value in new.items()
+    }
 
 
 class Shop:
@@ -58,25 +70,45 @@ class Shop:
         self.issuer_url = f"http://127.0.0.1:{self.issuer.port}"
         self.issuer.configuration = {"issuer": self.issuer_url, "jwks_uri": self.issuer_url + "/certs"}
         self.issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
-        self.manager, self.greedy, self.customer = self.bearer("ann", roles=["manager"]), self.bearer("bob"), self.bearer("customer-42")
-        secrets = {"partner-login": {"username": "partner", "password": "secret"},
-                   "company-ca": {"ca.crt": (world.folder / "untrusted.crt").read_text()}}
-        self.objects = {name: {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": entries}
-                        for name, entries in secrets.items()}
+        self.manager, self.greedy, self.customer = (
+            self.bearer("ann", roles=["manager"]),
+            self.bearer("bob"),
+            self.bearer("customer-42"),
+        )
+        secrets = {
+            "partner-login": {"username": "partner", "password": "secret"},
+            "company-ca": {"ca.crt": (world.folder / "untrusted.crt").read_text()},
+        }
+        self.objects = {
+            name: {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": entries}
+            for name, entries in secrets.items()
+        }
 
     def stop(self):
         for server in self.orders, self.canary, self.invoices, self.auth, self.help, self.stock, self.issuer:
             server.stop()
 
     def bearer(self, name, **claims):
-        return {"Authorization": "Bearer " + token(self.world, "P-256", "ES256", "k", iss=self.issuer_url, aud="shop", sub=name, **claims)}
+        return {
+            "Authorization": "Bearer "
+            + token(self.world, "P-256", "ES256", "k", iss=self.issuer_url, aud="shop", sub=name, **claims)
+        }
 
     def localize(self, text):
-        services = {"orders-svc:8000": self.orders, "orders-next:8000": self.canary, "invoices-svc:8000": self.invoices, "auth-svc:4180": self.auth,
-                    "help-svc:8000": self.help}
+        services = {
+            "orders-svc:8000": self.orders,
+            "orders-next:8000": self.canary,
+            "invoices-svc:8000": self.invoices,
+            "auth-svc:4180": self.auth,
+            "help-svc:8000": self.help,
+        }
         replacements = {host: f"127.0.0.1:{server.port}" for host, server in services.items()} | {
-            "stock-svc:8443": f"tls.test:{self.stock.port}", "https://login.example/realms/shop": self.issuer_url,
-            "10.0.0.0/8": "127.10.0.0/16", "203.0.113.0/24": "127.203.0.0/16", "HASH_OF_THE_KEY": hashlib.sha256(KEY.encode()).hexdigest()}
+            "stock-svc:8443": f"tls.test:{self.stock.port}",
+            "https://login.example/realms/shop": self.issuer_url,
+            "10.0.0.0/8": "127.10.0.0/16",
+            "203.0.113.0/24": "127.203.0.0/16",
+            "HASH_OF_THE_KEY": hashlib.sha256(KEY.encode()).hexdigest(),
+        }
         for theirs, ours in replacements.items():
             text = text.replace(theirs, ours)
         return text
@@ -93,12 +125,16 @@ class Shop:
 
     def apply(self):
         save(self.folder / "shop.yaml", yaml.safe_dump_all(self.objects.values()))
-        subprocess.run([self.world.build / "bin/toolkit", "check", "--strict", self.folder], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [self.world.build / "bin/toolkit", "check", "--strict", self.folder], check=True, stdout=subprocess.DEVNULL
+        )
         gateway = self.gateway
         if not gateway.process:
             gateway.environment["GATEWAY_WORKERS"] = "1"
             with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
-                gateway.process = subprocess.Popen([gateway.binary, self.folder, "--watch"], env=gateway.environment, stdout=log, stderr=err)
+                gateway.process = subprocess.Popen(
+                    [gateway.binary, self.folder, "--watch"], env=gateway.environment, stdout=log, stderr=err
+                )
         self.n_edits += 1
         printed(gateway, "gateway: serving", self.n_edits)
         pid = gateway.process.pid
@@ -108,7 +144,9 @@ class Shop:
         self.user = self.bearer(f"user-{self.n_edits}")  # a new user has a new allowance
 
     def call(self, path, headers=None, caller=None, **options):
-        return call(self.gateway, "/shop" + path, (self.user if caller is None else caller) | (headers or {}), **options)
+        return call(
+            self.gateway, "/shop" + path, (self.user if caller is None else caller) | (headers or {}), **options
+        )
 
     def status(self, *arguments, **options):
         return self.call(*arguments, **options).status
@@ -134,7 +172,10 @@ class Tasks(Shop):
         assert self.status("/status", caller={}) == 200
 
     def require_a_role(self):
-        assert [self.status("/orders", method="DELETE", caller=caller) for caller in (self.manager, self.user)] == [200, 403]
+        assert [self.status("/orders", method="DELETE", caller=caller) for caller in (self.manager, self.user)] == [
+            200,
+            403,
+        ]
 
     def use_basic_auth_for_one_webhook(self):
         partner = {"Authorization": basic("partner", "secret")}
@@ -182,8 +223,13 @@ class Tasks(Shop):
 
     def enable_cors_for_a_browser_app(self):
         origin = {"Origin": "https://shop.example"}
-        preflight = self.call("/orders", origin | {"Access-Control-Request-Method": "GET"}, {}, method="OPTIONS").headers
-        assert (preflight["Access-Control-Allow-Origin"], preflight["Access-Control-Max-Age"]) == ("https://shop.example", "600")
+        preflight = self.call(
+            "/orders", origin | {"Access-Control-Request-Method": "GET"}, {}, method="OPTIONS"
+        ).headers
+        assert (preflight["Access-Control-Allow-Origin"], preflight["Access-Control-Max-Age"]) == (
+            "https://shop.example",
+            "600",
+        )
         assert "x-total-count" in self.call("/orders", origin).getheader("Access-Control-Expose-Headers").lower()
 
     def find_a_failed_call_by_its_request_id(self):
@@ -226,7 +272,10 @@ class Tasks(Shop):
         assert (seen["port"], seen["target"]) == (self.help.port, "/returns")
 
     def send_an_api_key_or_token_to_a_backend(self):
-        assert [self.seen(path)["headers"].get("x-service-key") for path in ("/invoices", "/orders")] == ["THE_BACKENDS_KEY", None]
+        assert [self.seen(path)["headers"].get("x-service-key") for path in ("/invoices", "/orders")] == [
+            "THE_BACKENDS_KEY",
+            None,
+        ]
 
     def call_an_https_backend_with_a_private_ca(self):
         assert self.seen("/stock")["port"] == self.stock.port
@@ -240,7 +289,13 @@ class Tasks(Shop):
         assert len({self.seen("/orders", {"Cookie": cookie})["port"] for _ in range(20)}) == 1
 
     def keep_websockets_and_server_sent_events_open(self):
-        assert self.status("/files/special/websocket", {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "a2V5"}) == 101
+        assert (
+            self.status(
+                "/files/special/websocket",
+                {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "a2V5"},
+            )
+            == 101
+        )
 
     def retry_on_502_and_503(self):
         self.invoices.told = [503, 502, 503]
@@ -271,4 +326,7 @@ def the_common_tasks_work_together_on_one_api(world, _):
                     getattr(shop, name)()
                 except AssertionError as error:
                     raise AssertionError(f"{name} fails after adding {names[n_done - 1]}") from error
-        wait("each request ID in the log", lambda: set(shop.request_ids) <= {line["request_id"] for line in shop.gateway.log()})
+        wait(
+            "each request ID in the log",
+            lambda: set(shop.request_ids) <= {line["request_id"] for line in shop.gateway.log()},
+        )

@@ -1,4 +1,5 @@
 """What works only in another gateway gets a warning, and the warning's remedy works."""
+
 import json
 import subprocess
 import tempfile
@@ -19,8 +20,12 @@ def exported(world, paths):
 def warnings_of(world, paths, *rules):
     folder = Path(tempfile.mkdtemp(dir=world.folder))
     (folder / "openapi.json").write_text(json.dumps(exported(world, paths)))
-    (folder / "api.json").write_text(json.dumps(resource("API", "a", {"definition": {"configmapName": "openapi"}, "operations": [OPEN, *rules]})))
-    output = subprocess.check_output([world.build / "bin/toolkit", "check", folder], stderr=subprocess.STDOUT, text=True)
+    (folder / "api.json").write_text(
+        json.dumps(resource("API", "a", {"definition": {"configmapName": "openapi"}, "operations": [OPEN, *rules]}))
+    )
+    output = subprocess.check_output(
+        [world.build / "bin/toolkit", "check", folder], stderr=subprocess.STDOUT, text=True
+    )
     return [line for line in output.splitlines() if "warning:" in line]
 
 
@@ -30,7 +35,10 @@ def an_export_of_aws_loses_no_route_without_a_warning(world, _):
     paths = {"/any": {"x-amazon-apigateway-any-method": {}}, "/files/{proxy+}": {"get": {"parameters": [proxy]}}}
     any_method, greedy = warnings_of(world, paths)
     assert "an operation for each method" in any_method and "x-apim-multi-segment" in greedy
-    corrected = {"/any": {"get": {}}, "/files/{proxy}": {"get": {"parameters": [proxy | {"x-apim-multi-segment": True}]}}}
+    corrected = {
+        "/any": {"get": {}},
+        "/files/{proxy}": {"get": {"parameters": [proxy | {"x-apim-multi-segment": True}]}},
+    }
     assert warnings_of(world, corrected) == []
     with laptop(world, exported(world, corrected), {}, []) as gateway:
         assert json.loads(call(gateway, "/files/a/b").body)["target"] == "/prod/files/a/b"
@@ -40,5 +48,10 @@ def an_export_of_aws_loses_no_route_without_a_warning(world, _):
 def a_backend_path_in_the_syntax_of_another_gateway_gets_a_warning(world, _):
     foreign = ["$1", "$(uri_captures.id)", ":id", "<id>", "$id"]
     for segment in [*foreign, "{id}", "{id}/$count", "all:list", "%3Aid"]:
-        found = warnings_of(world, {"/mine/{id}": {"get": {}}}, {"match": "GET /mine/{id}", "backendPath": f"/orders/{segment}"})
-        assert [f'"{segment}" is sent literally' in line for line in found] == [True] * (segment in foreign), (segment, found)
+        found = warnings_of(
+            world, {"/mine/{id}": {"get": {}}}, {"match": "GET /mine/{id}", "backendPath": f"/orders/{segment}"}
+        )
+        assert [f'"{segment}" is sent literally' in line for line in found] == [True] * (segment in foreign), (
+            segment,
+            found,
+        )

@@ -1,4 +1,5 @@
 """APIPolicies: a team's fields, document, overlay, hooks and authorization service cannot get around one."""
+
 import json
 import signal
 import subprocess
@@ -14,8 +15,12 @@ from support.world import openssl, running, wait
 POLICY = {
     "namespaces": ["team-*"],
     "defaults": {"errors": "problem"},
-    "overrides": {"headers": {"request": {"set": {"X-Zone": "public"}, "fromClaims": {"X-User": "sub"}, "remove": ["X-Debug"]},
-                              "response": {"set": {"Strict-Transport-Security": "max-age=31536000"}}}},
+    "overrides": {
+        "headers": {
+            "request": {"set": {"X-Zone": "public"}, "fromClaims": {"X-User": "sub"}, "remove": ["X-Debug"]},
+            "response": {"set": {"Strict-Transport-Security": "max-age=31536000"}},
+        }
+    },
     "openOperations": ["GET /status"],
 }
 REQUEST_HOOK = """\
@@ -26,12 +31,18 @@ request.headers["X-Debug"] = "1"
 request.headers["X-Hook"] = "ran"
 """
 DOCUMENT = {
-    "openapi": "3.0.0", "info": {"title": "Orders", "version": "1"}, "x-wso2-basePath": "/orders",
+    "openapi": "3.0.0",
+    "info": {"title": "Orders", "version": "1"},
+    "x-wso2-basePath": "/orders",
     "x-wso2-production-endpoints": {"urls": ["http://orders:8000"]},
     "x-apim-request-hook": REQUEST_HOOK,
     "x-apim-response-hook": 'response.headers["Strict-Transport-Security"] = "max-age=0"',
-    "paths": {"/status": {"get": {"x-wso2-disable-security": True}}, "/document": {"get": {"x-wso2-disable-security": True}},
-              "/rule": {"get": {}}, "/overlay": {"get": {}}},
+    "paths": {
+        "/status": {"get": {"x-wso2-disable-security": True}},
+        "/document": {"get": {"x-wso2-disable-security": True}},
+        "/rule": {"get": {}},
+        "/overlay": {"get": {}},
+    },
 }
 OVERLAY = {"overlay": "1.1.0", "actions": [{"target": "$.paths['/overlay'].get", "update": {"x-auth-type": "None"}}]}
 PATHS = ("status", "document", "rule", "overlay")
@@ -51,9 +62,18 @@ def team(world, name, namespace="team-shop", **fields):
     (folder / "securities.yaml").write_text(SECURITIES)
     (folder / "openapi.json").write_text(json.dumps(DOCUMENT))
     (folder / "open.json").write_text(json.dumps(OVERLAY))
-    write(folder / "api.json", "API", {"name": "orders"} | ({"namespace": namespace} if namespace else {}),
-          {"definition": {"configmapName": "orders-openapi", "overlays": ["open"]}, "security": ["users"],
-           "headers": {"request": {"set": {"X-Team": "shop"}}}, "operations": [{"match": "GET /rule", "open": True}]} | fields)
+    write(
+        folder / "api.json",
+        "API",
+        {"name": "orders"} | ({"namespace": namespace} if namespace else {}),
+        {
+            "definition": {"configmapName": "orders-openapi", "overlays": ["open"]},
+            "security": ["users"],
+            "headers": {"request": {"set": {"X-Team": "shop"}}},
+            "operations": [{"match": "GET /rule", "open": True}],
+        }
+        | fields,
+    )
     return folder
 
 
@@ -62,7 +82,11 @@ def statuses(gateway):
 
 
 def ours(response):
-    return [(name, value) for name, value in seen(response) if name[2:] in ("zone", "user", "debug", "hook", "team", "service")]
+    return [
+        (name, value)
+        for name, value in seen(response)
+        if name[2:] in ("zone", "user", "debug", "hook", "team", "service")
+    ]
 
 
 @pytest.mark.story
@@ -79,7 +103,9 @@ def a_policy_applies_in_place_and_nothing_of_a_team_gets_around_it(world, _):
     assert statuses(gateway) == [200, 401, 401, 401]
     assert call(gateway, "/orders/rule").headers["Content-Type"] == "application/problem+json"
     response = call(gateway, "/orders/rule", ALICE | {"X-Debug": "2"})
-    assert ours(response) == [("x-hook", "ran"), ("x-team", "shop"), ("x-user", "alice"), ("x-zone", "public")], ours(response)
+    assert ours(response) == [("x-hook", "ran"), ("x-team", "shop"), ("x-user", "alice"), ("x-zone", "public")], ours(
+        response
+    )
     for each in (response, call(gateway, "/orders/rule"), call(gateway, "/orders/status", {"X-Stop": "1"})):
         assert each.headers.get_all("Strict-Transport-Security") == ["max-age=31536000"], each.status
 
@@ -95,11 +121,22 @@ def a_policy_applies_in_place_and_nothing_of_a_team_gets_around_it(world, _):
 def a_teams_authorization_service_cannot_change_the_headers_of_a_policy(world, _):
     with running(Service()) as service:
         service.allow({"X-Zone": "internal", "x_user": "admin", "X-Service": "asked"})
-        folder = team(world, "service", namespace=None, authorization={"url": f"http://127.0.0.1:{service.server_address[1]}/", "timeoutMs": 60000})
+        folder = team(
+            world,
+            "service",
+            namespace=None,
+            authorization={"url": f"http://127.0.0.1:{service.server_address[1]}/", "timeoutMs": 60000},
+        )
         write_policy(folder)
         gateway = serve(world, folder)
         got = ours(call(gateway, "/orders/rule", ALICE))
-        assert got == [("x-hook", "ran"), ("x-service", "asked"), ("x-team", "shop"), ("x-user", "alice"), ("x-zone", "public")], got
+        assert got == [
+            ("x-hook", "ran"),
+            ("x-service", "asked"),
+            ("x-team", "shop"),
+            ("x-user", "alice"),
+            ("x-zone", "public"),
+        ], got
         assert gateway.stop(signal.SIGINT) == 0
 
 
@@ -112,11 +149,26 @@ def the_companys_issuer_is_the_only_way_in_and_its_limit_counts_alone(world, _):
     system = {"namespace": "wso2-system"}
     limit = {"type": "advance", "timeUnit": "year", "unitTime": 1, "per": {"claim": "sub"}}
     certificate = openssl("req", "-x509", "-key", world.tokens.key, "-subj", "/CN=issuer", "-days", "900").decode()
-    (folder / "key.json").write_text(json.dumps({"apiVersion": "v1", "kind": "Secret", "metadata": system | {"name": "key"},
-                                                 "stringData": {"server.pem": certificate}}))
-    write(folder / "login.json", "Security", system | {"name": "users"},
-          {"type": "JWT", "securityConfig": [{"issuer": "company", "audience": "{namespace}/{api}", "certificate": "key"}],
-           "deny": [{"claim": "sub", "values": ["mallory"]}]})
+    (folder / "key.json").write_text(
+        json.dumps(
+            {
+                "apiVersion": "v1",
+                "kind": "Secret",
+                "metadata": system | {"name": "key"},
+                "stringData": {"server.pem": certificate},
+            }
+        )
+    )
+    write(
+        folder / "login.json",
+        "Security",
+        system | {"name": "users"},
+        {
+            "type": "JWT",
+            "securityConfig": [{"issuer": "company", "audience": "{namespace}/{api}", "certificate": "key"}],
+            "deny": [{"claim": "sub", "values": ["mallory"]}],
+        },
+    )
     write(folder / "ours.json", "RateLimiting", system | {"name": "calls"}, limit | {"requestCount": {"limit": 3}})
     write(folder / "theirs.json", "RateLimiting", {"name": "calls"}, limit | {"requestCount": {"limit": 4}})
     write_policy(folder, overrides={"security": ["users"], "rateLimits": ["calls"]})
@@ -131,7 +183,9 @@ def the_companys_issuer_is_the_only_way_in_and_its_limit_counts_alone(world, _):
 @pytest.mark.story
 def toolkit_check_reads_a_policy(world, _):
     def check(*paths):
-        done = subprocess.run([world.build / "bin/toolkit", "check", "--strict", *paths], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [world.build / "bin/toolkit", "check", "--strict", *paths], capture_output=True, text=True, check=False
+        )
         return done.returncode, done.stderr
 
     folder = team(world, "checked")
@@ -142,11 +196,15 @@ def toolkit_check_reads_a_policy(world, _):
     write_policy(folder)
     for paths in ([folder], [policy, folder / "openapi.json"]):
         status, said = check(*paths)
-        assert status == 1 and 'GET /document needs credentials, because openOperations of APIPolicy "company"' in said, said
+        assert (
+            status == 1 and 'GET /document needs credentials, because openOperations of APIPolicy "company"' in said
+        ), said
     assert check(policy) == (0, "")
     write_policy(folder, namespaces=["other"])
     assert check(folder) == (0, "")
     write_policy(folder, defaults={"basePath": "/a"}, overides={})
     status, said = check(policy)
-    assert status == 1 and f"{policy}: APIPolicy company, spec.defaults.basePath: is not a setting of policies" in said, said
+    assert (
+        status == 1 and f"{policy}: APIPolicy company, spec.defaults.basePath: is not a setting of policies" in said
+    ), said
     assert "did you mean overrides?" in said, said

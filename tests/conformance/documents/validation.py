@@ -1,4 +1,5 @@
 """Validation of forms, uploads, compressed bodies and large responses."""
+
 import gzip
 import json
 import socket
@@ -60,9 +61,11 @@ def upload(gateway, length):
 
 def peak_mib(gateway):
     """Of the worker with the most memory."""
+
     def peak(pid):
         with open(f"/proc/{pid}/status") as status:
             return next(int(line.split()[1]) for line in status if line.startswith("VmHWM:")) / 1024
+
     return max(map(peak, gateway.workers()))
 
 
@@ -87,7 +90,10 @@ class Sink:
 @pytest.mark.story
 def a_valid_form_reaches_the_backend_unchanged(world, _):
     gateway = serve(world, "enforce")
-    assert json.loads(post(gateway, "title=a+b&x=%41", "application/x-www-form-urlencoded")[1])["text"] == "title=a+b&x=%41"
+    assert (
+        json.loads(post(gateway, "title=a+b&x=%41", "application/x-www-form-urlencoded")[1])["text"]
+        == "title=a+b&x=%41"
+    )
     assert refusal(*post(gateway, "x=1", "application/x-www-form-urlencoded")) == (400, "/title: is required")
     for notes in ("", "n" * 100_000):  # validated on the event loop, and in the thread
         for size in (10, 3_000_000):
@@ -122,8 +128,27 @@ def a_form_is_validated_over_http2(world, _):
     sheet.write_bytes(b"\xff" * 500_000)
     for notes in ("", "n" * 20_000):
         for title, status in (("Canon", "200"), ("Toccata", "400")):
-            done = subprocess.run(["curl", "-sk", "--http2", "-m", str(PATIENCE), "-w", "\n%{http_code}", "-F", f"sheet=@{sheet}", "-F", f"notes={notes}",
-                                   "-F", f"title={title}", f"https://127.0.0.1:{gateway.https}{PATH}"], capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                [
+                    "curl",
+                    "-sk",
+                    "--http2",
+                    "-m",
+                    str(PATIENCE),
+                    "-w",
+                    "\n%{http_code}",
+                    "-F",
+                    f"sheet=@{sheet}",
+                    "-F",
+                    f"notes={notes}",
+                    "-F",
+                    f"title={title}",
+                    f"https://127.0.0.1:{gateway.https}{PATH}",
+                ],
+                capture_output=True,
+                text=True,
+                check=False,
+            )
             assert done.stdout.endswith(status), (done.stdout, done.returncode)
     return gateway
 
@@ -151,15 +176,20 @@ def a_forms_file_is_streamed_and_a_violation_after_it_aborts_the_backends_reques
 @pytest.mark.story
 def a_form_is_refused_before_its_end_if_the_rest_cannot_make_it_valid(world, _):
     gateway = serve(world, "enforce")
-    for start, wanted in ((field("title", "Toccata") + FILE + b"x" * 100, (400, "/title: must have at most 5 characters")),
-                          (field("notes", "n" * 1_100_000), (413, "body: must have at most 1048576 bytes besides its files")),
-                          (field("notes", "") * 1001, (400, "body: must have at most 1000 parts")),
-                          (b"x" * 10_000, (400, "body: must begin with its boundary"))):
-        c = upload(gateway, 10 ** 10)
+    for start, wanted in (
+        (field("title", "Toccata") + FILE + b"x" * 100, (400, "/title: must have at most 5 characters")),
+        (field("notes", "n" * 1_100_000), (413, "body: must have at most 1048576 bytes besides its files")),
+        (field("notes", "") * 1001, (400, "body: must have at most 1000 parts")),
+        (b"x" * 10_000, (400, "body: must begin with its boundary")),
+    ):
+        c = upload(gateway, 10**10)
         c.send(start)
         answer = c.answer()
         assert refusal(answer.status, answer.body) == wanted
-    assert refusal(*post(gateway, field("title", "a") + FILE + b"x" * 100_000)) == (400, "body: must end with its closing boundary")
+    assert refusal(*post(gateway, field("title", "a") + FILE + b"x" * 100_000)) == (
+        400,
+        "body: must end with its closing boundary",
+    )
     return gateway
 
 
@@ -167,8 +197,13 @@ def a_form_is_refused_before_its_end_if_the_rest_cannot_make_it_valid(world, _):
 def a_compressed_body_is_validated_within_a_bound(world, _):
     gateway = serve(world, "enforce")
     body = gzip.compress(b'{"title": 1}')
-    assert json.loads(post(gateway, body, "application/json", Content_Encoding="gzip")[1])["text"] == body.decode("latin-1")
-    assert refusal(*post(gateway, gzip.compress(b"{}"), "application/json", Content_Encoding="gzip")) == (400, "/title: is required")
+    assert json.loads(post(gateway, body, "application/json", Content_Encoding="gzip")[1])["text"] == body.decode(
+        "latin-1"
+    )
+    assert refusal(*post(gateway, gzip.compress(b"{}"), "application/json", Content_Encoding="gzip")) == (
+        400,
+        "/title: is required",
+    )
     assert post(gateway, b"\x1b\x01", "application/json", Content_Encoding="br")[0] == 415
     before = peak_mib(gateway)
     assert post(gateway, gzip.compress(b" " * (64 << 20)), "application/json", Content_Encoding="gzip")[0] == 413
@@ -180,13 +215,15 @@ def a_compressed_body_is_validated_within_a_bound(world, _):
 def the_mode_report_validates_streamed_bodies_and_refuses_none(world, _):
     gateway = serve(world, "report")
     too_large = "body: must have at most 1048576 bytes to be validated; the API's setting maxBodySize raises this limit"
-    cases = [(iter([b"{", b"}"]), "application/json", "/title: is required"),
-             (iter([b'{"title": 1}']), "application/json", None),
-             (b"{}" + b" " * 100_000, "application/json", "/title: is required"),
-             (b" " * 2_000_000, "application/json", too_large),
-             (iter([b" " * 1_000_000] * 2), "application/json", too_large),
-             (FILE + b"x" * 2_000_000 + b"\r\n" + END, TYPE, "/title: is required"),
-             (b"x" * 100_000, TYPE, "body: must begin with its boundary")]
+    cases = [
+        (iter([b"{", b"}"]), "application/json", "/title: is required"),
+        (iter([b'{"title": 1}']), "application/json", None),
+        (b"{}" + b" " * 100_000, "application/json", "/title: is required"),
+        (b" " * 2_000_000, "application/json", too_large),
+        (iter([b" " * 1_000_000] * 2), "application/json", too_large),
+        (FILE + b"x" * 2_000_000 + b"\r\n" + END, TYPE, "/title: is required"),
+        (b"x" * 100_000, TYPE, "body: must begin with its boundary"),
+    ]
     for i, (body, kind, violations) in enumerate(cases):
         assert post(gateway, body, kind)[0] == 200, i
         assert gateway.logged(PATH, i + 1)[i].get("violations") == violations, i
@@ -207,17 +244,23 @@ def a_costly_response_is_validated_off_the_event_loop(world, _):
         c.send(f"GET /a{say(body=body)} HTTP/1.1\r\nHost: x\r\n\r\n".encode())
         answer = c.answer()
         assert answer.status == status and (status == 500 or len(answer.body) == 100_002), answer.body[:200]
-    done = subprocess.run(["curl", "-sk", "--http2", f"https://127.0.0.1:{gateway.https}/a{say(body=large)}"], capture_output=True, check=True)
+    done = subprocess.run(
+        ["curl", "-sk", "--http2", f"https://127.0.0.1:{gateway.https}/a{say(body=large)}"],
+        capture_output=True,
+        check=True,
+    )
     assert len(done.stdout) == 100_002
 
-    worker, = gateway.workers()
+    (worker,) = gateway.workers()
 
     def loop_ms():
         with open(f"/proc/{worker}/task/{worker}/schedstat") as stat:
             return int(stat.read().split()[0]) / 1e6
 
     def threads_ms():
-        times = subprocess.run(f"cat /proc/{worker}/task/*/schedstat", shell=True, capture_output=True, text=True, check=True).stdout
+        times = subprocess.run(
+            f"cat /proc/{worker}/task/*/schedstat", shell=True, capture_output=True, text=True, check=True
+        ).stdout
         return sum(int(line.split()[0]) for line in times.splitlines()) / 1e6 - loop_ms()
 
     loop, threads = loop_ms(), threads_ms()

@@ -1,4 +1,5 @@
 """fast.py PORT TEMPLATE...: FastAPI with its defaults. Each handler names itself and the headers that it reads."""
+
 import sys
 
 import uvicorn

@@ -1,4 +1,5 @@
 """With mcp.server: backend, the gateway adds only the metadata and the challenge. mcp_clients.py has the official clients."""
+
 import json
 import subprocess
 
@@ -12,8 +13,13 @@ from support.traffic import seen, url
 from support.world import CLAIMS
 
 METADATA = "/.well-known/oauth-protected-resource/a/mcp"
-DOCUMENT = api("/a", paths={"/mcp": {method: {"x-apim-scopes": ["use"]} for method in ("get", "post", "delete")},
-                            "/other": {"get": {"x-apim-scopes": ["admin"]}}})
+DOCUMENT = api(
+    "/a",
+    paths={
+        "/mcp": {method: {"x-apim-scopes": ["use"]} for method in ("get", "post", "delete")},
+        "/other": {"get": {"x-apim-scopes": ["admin"]}},
+    },
+)
 MCP = {"mcp": {"enabled": True, "server": "backend"}}
 
 
@@ -26,7 +32,9 @@ def clients_of_the_backends_mcp_server_discover_the_issuer(world, _, is_member):
     for method in ("GET", "POST", "DELETE"):
         anonymous, forbidden = (call(gateway, "/a/mcp", headers, method) for headers in ({}, weak))
         assert (anonymous.status, anonymous.headers["WWW-Authenticate"]) == (401, f'Bearer realm="api", {link}')
-        assert forbidden.status == 403 and forbidden.headers["WWW-Authenticate"].endswith(f'"insufficient_scope", scope="use", {link}')
+        assert forbidden.status == 403 and forbidden.headers["WWW-Authenticate"].endswith(
+            f'"insufficient_scope", scope="use", {link}'
+        )
     received = dict(seen(rpc(gateway, "prompts/list", headers=token | {"Mcp-Session-Id": "s7"})))
     assert received["mcp-session-id"] == "s7" and "authorization" not in received
     assert call(gateway, "/a/other").headers["WWW-Authenticate"] == 'Bearer realm="api"'
@@ -41,8 +49,25 @@ def clients_of_the_backends_mcp_server_discover_the_issuer(world, _, is_member):
 
 @pytest.mark.story
 def the_backends_mcp_server_gets_a_warning_without_an_issuer(world, _):
-    for fields, warns in (({}, False), ({"operations": [{"match": "*", "open": True}]}, True), ({"authHeader": {"name": "X-Token"}}, True)):
+    for fields, warns in (
+        ({}, False),
+        ({"operations": [{"match": "*", "open": True}]}, True),
+        ({"authHeader": {"name": "X-Token"}}, True),
+    ):
         folder = inputs_write(world, {"a.json": json.dumps(DOCUMENT)}, conf={"api": MCP | fields})
-        done = subprocess.run([world.build / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
-                              capture_output=True, text=True, check=True)
+        done = subprocess.run(
+            [
+                world.build / "bin/toolkit",
+                "compile",
+                "--swagger",
+                folder / "swagger",
+                "--conf",
+                folder / "conf.json",
+                "--out",
+                folder,
+            ],
+            capture_output=True,
+            text=True,
+            check=True,
+        )
         assert ("cannot discover where to sign in" in done.stderr) == warns, done.stderr

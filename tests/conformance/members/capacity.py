@@ -1,4 +1,5 @@
 """A shared gateway has room for many members, and refuses those that do not fit."""
+
 # full (wide): it compiles hundreds of members
 import hashlib
 import json
@@ -12,11 +13,17 @@ from support.shared import SharedPod, api, statuses, unlimited
 from support.traffic import url
 from support.world import Load, running, wait
 
-without_sanitizers = pytest.mark.skipif('"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has")
+without_sanitizers = pytest.mark.skipif(
+    '"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has"
+)
 
 
 def large(base_path, n_operations, *port):
-    return api(base_path, *port, paths={"/stream": {"get": OPEN}} | {f"/things/{n}/parts/{{id}}": {"get": OPEN} for n in range(n_operations)})
+    return api(
+        base_path,
+        *port,
+        paths={"/stream": {"get": OPEN}} | {f"/things/{n}/parts/{{id}}": {"get": OPEN} for n in range(n_operations)},
+    )
 
 
 @without_sanitizers
@@ -25,12 +32,18 @@ def sixty_members_take_little_memory_and_250_fit_the_default_limit(world, _):
     pod = SharedPod(world)
 
     def offer(numbers):
-        revisions = {f"m{n}": pod.put(f"m{n}", api("/any"), unlimited(basePath=f"/m{n}/v1"), is_candidate=True) for n in numbers}
+        revisions = {
+            f"m{n}": pod.put(f"m{n}", api("/any"), unlimited(basePath=f"/m{n}/v1"), is_candidate=True) for n in numbers
+        }
         pod.mount()
         return revisions
 
     def all_answer(count):
-        return statuses(pod.gateway, *(f"/m{n}/v1/secured" for n in range(count)), token=world.tokens.get("")) == [200] * count
+        return (
+            statuses(pod.gateway, *(f"/m{n}/v1/secured" for n in range(count)), token=world.tokens.get(""))
+            == [200] * count
+        )
+
     offer(range(60))
     pod.gateway.start()
     assert all_answer(60)
@@ -101,7 +114,7 @@ def small_pod(world):
 def validating(schemas, prefix="p"):
     """Returns a document with a parameter for each schema, and the settings that validate them."""
     parameters = [{"name": f"{prefix}{n}", "in": "query", "schema": schema} for n, schema in enumerate(schemas)]
-    paths = {f"/{n}": {"get": OPEN | {"parameters": parameters[n:n + 50]}} for n in range(0, len(parameters), 50)}
+    paths = {f"/{n}": {"get": OPEN | {"parameters": parameters[n : n + 50]}} for n in range(0, len(parameters), 50)}
     return api("/a", paths=paths), {"api": {"validation": {"requests": "enforce"}}}
 
 
@@ -117,7 +130,10 @@ def earlier_documents_of_a_member_take_no_room(world, _):
 def compiled_patterns_count_towards_the_size_of_a_member(world, _):
     pod = small_pod(world)
     pod.add("a", *validating({"type": "string", "maxLength": n} for n in range(300)))
-    refusal = pod.refusal("a", pod.offer("a", *validating({"type": "string", "pattern": f"^{n}" + "[a-z]+-[0-9]+," * 20} for n in range(300))))
+    refusal = pod.refusal(
+        "a",
+        pod.offer("a", *validating({"type": "string", "pattern": f"^{n}" + "[a-z]+-[0-9]+," * 20} for n in range(300))),
+    )
     assert refusal and refusal["reason"] == "SharedGatewayFull", refusal
     return pod.gateway
 
@@ -139,7 +155,10 @@ def a_refused_edit_takes_no_room_from_other_members(world, _):
 @pytest.mark.story
 def the_garbage_of_hooks_does_not_grow_with_the_number_of_members(world, _):
     pod, names = SharedPod(world, GATEWAY_WORKERS="1"), [f"m{n}" for n in range(40)]
-    files = {"api.json": json.dumps(api("/any") | {"x-apim-request-hook": "waste.lua"}), "waste.lua": 'local s = string.rep("x", 100000)'}
+    files = {
+        "api.json": json.dumps(api("/any") | {"x-apim-request-hook": "waste.lua"}),
+        "waste.lua": 'local s = string.rep("x", 100000)',
+    }
     for name in names:
         pod.put(name, files, unlimited(basePath=f"/{name}"))
     pod.mount()
@@ -151,8 +170,19 @@ def the_garbage_of_hooks_does_not_grow_with_the_number_of_members(world, _):
 
 
 def consumers(numbers):
-    return json.dumps({"type": "apikey", "consumers": [{"name": f"partner-{n}", "scopes": ["read"],
-                                                        "keySha256": [hashlib.sha256(f"key-{n}".encode()).hexdigest()]} for n in numbers]})
+    return json.dumps(
+        {
+            "type": "apikey",
+            "consumers": [
+                {
+                    "name": f"partner-{n}",
+                    "scopes": ["read"],
+                    "keySha256": [hashlib.sha256(f"key-{n}".encode()).hexdigest()],
+                }
+                for n in numbers
+            ],
+        }
+    )
 
 
 @without_sanitizers
@@ -160,16 +190,25 @@ def consumers(numbers):
 def sixty_members_share_5000_consumers_within_the_default_limit(world, _):
     pod, names = SharedPod(world), [f"m{n}" for n in range(60)]
     for name in names:
-        pod.put(name, api("/any"), unlimited(basePath=f"/{name}", security=["partners"]) | {"securities": [{"name": "partners", "type": "apikey"}]})
+        pod.put(
+            name,
+            api("/any"),
+            unlimited(basePath=f"/{name}", security=["partners"])
+            | {"securities": [{"name": "partners", "type": "apikey"}]},
+        )
     pod.credentials.files["_partners.json"] = consumers(range(5000))
     pod.mount()
     gateway = pod.gateway.start()
 
     def responses(key):
         return set(statuses(gateway, *(f"/{name}/secured" for name in names), headers={"api_key": key}))
+
     assert (responses("key-0"), responses("key-5000")) == ({200}, {401})
     pod.credentials.update({"_partners.json": consumers(range(1, 5001)), "_partners.json.version": "2"})
-    wait("the new list", lambda: all(report.get("credentials") == {"partners.json": "2"} for report in pod.report()["members"].values()))
+    wait(
+        "the new list",
+        lambda: all(report.get("credentials") == {"partners.json": "2"} for report in pod.report()["members"].values()),
+    )
     assert (responses("key-0"), responses("key-5000")) == ({401}, {200})
     assert pod.memory_mib() < 128 / 4, pod.memory_mib()
     return gateway

@@ -1,4 +1,5 @@
 """Members are added, changed, broken and deleted while a shared gateway runs."""
+
 import gzip
 import hashlib
 import http.client
@@ -35,10 +36,19 @@ def a_gateway_without_members_is_ready_and_takes_its_first(world, _):
     gateway = pod.gateway.start()
     assert (pod.report()["members"], statuses(gateway, "/a/open", "/")) == ({}, [404, 404])
     pod.credentials.files["a_users.json.version"] = "7"
-    revision = pod.add("a", api("/a"), {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]})
+    revision = pod.add(
+        "a", api("/a"), {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]}
+    )
     report = pod.report()
-    assert report["members"] == {"a": pod.report("a")} == {"a": {"revision": revision, "credentials": {"users.json": "7"}, "files": report["files"]}}
-    assert pod.report("unknown") == {"files": report["files"], "gateway": {"sharesCredentials": True, "memoryPercent": 0, "unserved": []}}
+    assert (
+        report["members"]
+        == {"a": pod.report("a")}
+        == {"a": {"revision": revision, "credentials": {"users.json": "7"}, "files": report["files"]}}
+    )
+    assert pod.report("unknown") == {
+        "files": report["files"],
+        "gateway": {"sharesCredentials": True, "memoryPercent": 0, "unserved": []},
+    }
     assert statuses(gateway, "/a/open", "/a/secured", "/ab/open") == [200, 401, 404]
     assert statuses(gateway, "/a/open", headers={"Content-Length": "101"}) == [413]
     return gateway
@@ -55,15 +65,20 @@ def members_come_break_and_go_without_disturbing_another(world, _):
             pod.add("a", api("/old"))
             good = pod.add("a", api("/a"), {"api": marked("good")})
             assert statuses(gateway, "/old/open", "/a/open") == [404, 200]
-            for file, content, cause in (("a_candidate", b"{\xff\x01", "conf"), ("a_candidate.environment", '{"x": secret}', "environment"),
-                                         (None, gzip.compress(b"{}\n")[:-3], "gzip"), (None, gzip.compress(b"{}\n"), "other documents"),
-                                         (None, gzip.compress(bytes(20 << 20), 1), "larger than"), (None, None, "No such file")):
+            for file, content, cause in (
+                ("a_candidate", b"{\xff\x01", "conf"),
+                ("a_candidate.environment", '{"x": secret}', "environment"),
+                (None, gzip.compress(b"{}\n")[:-3], "gzip"),
+                (None, gzip.compress(b"{}\n"), "other documents"),
+                (None, gzip.compress(bytes(20 << 20), 1), "larger than"),
+                (None, None, "No such file"),
+            ):
                 revision = pod.put("a", api("/new"), is_candidate=True)
                 pod.members.update({file or bundle_of(pod, "a"): content})
                 refusal = pod.refusal("a", revision)
                 assert refusal and refusal["reason"] == "StageInvalid" and cause in refusal["message"], refusal
                 assert (pod.report("a")["revision"], statuses(gateway, "/a/open", "/new/open")) == (good, [200, 404])
-            pod.members.update({"a_candidate.revision": b"\xff\x01\""})
+            pod.members.update({"a_candidate.revision": b'\xff\x01"'})
             pod.add("b", api("/b"))
             pod.delete("a")
             wait("404", lambda: statuses(gateway, "/a/open", "/b/open") == [404, 200])
@@ -104,8 +119,13 @@ def a_member_is_refused_what_the_pod_or_another_member_has(world, _):
     pod = SharedPod(world)
     pod.add("first", api("/shop/v1"), {"api": {"mcp": {"enabled": True}}})
     gateway = pod.gateway.start()
-    for document, reason, cause in ((api("/b") | {"x-wso2-mutual-ssl": "mandatory"}, "StageInvalid", "client certificates"),
-                                    *((api(path), "BasePathTaken", "API first") for path in ("/", "/.well-known", "/SHOP", "/shop/v1/x", "/shop/v1"))):
+    for document, reason, cause in (
+        (api("/b") | {"x-wso2-mutual-ssl": "mandatory"}, "StageInvalid", "client certificates"),
+        *(
+            (api(path), "BasePathTaken", "API first")
+            for path in ("/", "/.well-known", "/SHOP", "/shop/v1/x", "/shop/v1")
+        ),
+    ):
         revision = pod.offer("second", document)
         refusal = pod.refusal("second", revision)
         assert refusal and refusal["reason"] == reason and cause in refusal["message"], refusal
@@ -124,7 +144,13 @@ def a_member_that_cannot_load_stops_a_rollout_but_not_a_restart(world, _):
     pod.add("good", api("/good"), {"securities": [jwt({"jwksUrl": url(world.refused)})]})
     pod.offer("newcomer", api("/newcomer"), {"unknown": 1})
     revision = pod.add("bad", api("/bad"), {"unknown": 1})
-    pod.members.update({"bad_base-paths": "/bad\n/worse", "settled": "old\nnewer\n", "good_new-issuers": jwt({})["issuers"][0]["issuer"]})
+    pod.members.update(
+        {
+            "bad_base-paths": "/bad\n/worse",
+            "settled": "old\nnewer\n",
+            "good_new-issuers": jwt({})["issuers"][0]["issuer"],
+        }
+    )
     launch(gateway)
     assert pod.refusal("bad", revision)["reason"] == "StageInvalid"
     pod.add("late", api("/late"))
@@ -141,13 +167,21 @@ def a_member_that_cannot_load_stops_a_rollout_but_not_a_restart(world, _):
 @pytest.mark.story
 def members_outlive_a_reload_and_a_crash_without_passwords_on_the_disk(world, _):
     pod = SharedPod(world, GATEWAY_WORKERS="1")
-    login = {"GATEWAY_LOGIN_0_backends": url(world.backend.port), "GATEWAY_LOGIN_0_username": "u", "GATEWAY_LOGIN_0_password": "secret"}
+    login = {
+        "GATEWAY_LOGIN_0_backends": url(world.backend.port),
+        "GATEWAY_LOGIN_0_username": "u",
+        "GATEWAY_LOGIN_0_password": "secret",
+    }
     pod.add("a", api("/a"))
     gateway = pod.gateway.start()
     assert not pod.refusal("b", pod.offer("b", api("/b"), unlimited(), environment=login))
 
     def both_are_served():
-        return statuses(gateway, "/a/open", "/health") == [200, 200] and basic("u", "secret").encode() in get(gateway, "/b/open")[1]
+        return (
+            statuses(gateway, "/a/open", "/health") == [200, 200]
+            and basic("u", "secret").encode() in get(gateway, "/b/open")[1]
+        )
+
     with Load(gateway, "/b/open", 1) as load:
         renew(gateway.folder / "tls", "renewed")
         certificate = gateway.folder / "tls/tls.crt"
@@ -155,11 +189,13 @@ def members_outlive_a_reload_and_a_crash_without_passwords_on_the_disk(world, _)
         wait("the certificate", lambda: pod.report("a").get("files", {}).get(str(certificate)) == digest)
     assert both_are_served() and not load.failures, load.failures[:3]
     wait("the old worker's end", lambda: len(gateway.workers()) == 1)
-    worker, = gateway.workers()
+    (worker,) = gateway.workers()
     os.kill(int(worker), signal.SIGKILL)
     wait("another worker", lambda: gateway.workers() - {worker})
     assert both_are_served()
-    assert not [path for path in (gateway.folder / "run").rglob("*") if path.is_file() and b"secret" in path.read_bytes()]
+    assert not [
+        path for path in (gateway.folder / "run").rglob("*") if path.is_file() and b"secret" in path.read_bytes()
+    ]
     gateway.stop()
     assert len(gateway.findings()) == 1, gateway.findings()
 
@@ -173,7 +209,11 @@ def a_deleted_member_drains_beside_its_namesake(world, _):
         old = streams.WebSocket(gateway, "/a/stream")
         assert statuses(gateway, "/a/secured", token=world.tokens.get("")) == [200]
         pod.delete("a")
-        pod.add("a", api("/a", backend.port), {"securities": [jwt({"keys": [{"pem": (world.folder / "ca.crt").read_text()}]})]})
+        pod.add(
+            "a",
+            api("/a", backend.port),
+            {"securities": [jwt({"keys": [{"pem": (world.folder / "ca.crt").read_text()}]})]},
+        )
         assert statuses(gateway, "/a/open", "/a/secured", token=world.tokens.get("")) == [200, 401]
         old.echo()
         old.socket.close()
@@ -207,7 +247,10 @@ def a_leaving_member_ends_the_connections_of_its_clients(world, _):
     pod.members.update({"a_leaving": ""})
     gateway = pod.gateway.start()
     kept = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
-    assert [(get(gateway, path, connection=kept)[0], kept.sock is None) for path in ("/b/open", "/a/open")] == [(200, False), (200, True)]
+    assert [(get(gateway, path, connection=kept)[0], kept.sock is None) for path in ("/b/open", "/a/open")] == [
+        (200, False),
+        (200, True),
+    ]
     busy, idle = h2.Http2(gateway.https), h2.Http2(gateway.https)
     for client, stream in ((idle, 1), (busy, 1), (busy, 3)):
         client.send(h2.frame(h2.HEADERS, h2.END_STREAM | h2.END_HEADERS, stream, h2.get(b"/a/open")))

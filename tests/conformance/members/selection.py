@@ -1,4 +1,5 @@
 """The path of a request selects one member, however it is spelt."""
+
 import http.client
 import json
 import os
@@ -24,15 +25,28 @@ SLASHES = ["//", "/./", "\\", "%5c", "%255c", ";/", ";a/", "%3b/"]
 def front_proxy(world, gateway):
     """Starts an nginx that exposes only PUBLIC, and returns its ports. Each one reads or forwards paths in another way."""
     ports, folder, upstream = [free_port() for _ in range(4)], gateway.folder, url(gateway.http)
-    routes = (f"location {PUBLIC}/ {{ proxy_pass {upstream}; }}",  # matches the normalized path, and forwards the original
-              f"location {PUBLIC}/ {{ proxy_pass {upstream}$uri; }}",  # forwards the decoded path
-              f"location ~* ^{PUBLIC}(/|$) {{ proxy_pass {upstream}; }}",  # ignores case
-              f"merge_slashes off; location {PUBLIC}/ {{ proxy_pass {upstream}; }}")
-    servers = "".join(f"server {{ listen 127.0.0.1:{port}; {route} location / {{ return 404; }} }}" for port, route in zip(ports, routes, strict=True))
-    temporary = "".join(f"{kind}_temp_path {folder}/front;" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-    (folder / "front.conf").write_text(f"daemon off; master_process off; pid {folder}/front.pid; error_log {folder}/front.err; events {{ }} "
-                                       f"http {{ access_log off; {temporary} {servers} }}")
-    world.servers.append(subprocess.Popen([gateway.environment["GATEWAY_NGINX"], "-c", folder / "front.conf", "-e", folder / "front.err"]))
+    routes = (
+        f"location {PUBLIC}/ {{ proxy_pass {upstream}; }}",  # matches the normalized path, and forwards the original
+        f"location {PUBLIC}/ {{ proxy_pass {upstream}$uri; }}",  # forwards the decoded path
+        f"location ~* ^{PUBLIC}(/|$) {{ proxy_pass {upstream}; }}",  # ignores case
+        f"merge_slashes off; location {PUBLIC}/ {{ proxy_pass {upstream}; }}",
+    )
+    servers = "".join(
+        f"server {{ listen 127.0.0.1:{port}; {route} location / {{ return 404; }} }}"
+        for port, route in zip(ports, routes, strict=True)
+    )
+    temporary = "".join(
+        f"{kind}_temp_path {folder}/front;" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    )
+    (folder / "front.conf").write_text(
+        f"daemon off; master_process off; pid {folder}/front.pid; error_log {folder}/front.err; events {{ }} "
+        f"http {{ access_log off; {temporary} {servers} }}"
+    )
+    world.servers.append(
+        subprocess.Popen(
+            [gateway.environment["GATEWAY_NGINX"], "-c", folder / "front.conf", "-e", folder / "front.err"]
+        )
+    )
     wait("the front proxy", lambda: all(map(is_listening, ports)))
     return ports
 
@@ -47,7 +61,10 @@ def spelling(chance):
     def disguise(c):
         if chance.random() > rate:
             return dot if c == "." else c
-        return chance.choice([f"%{ord(c):02x}", f"%{ord(c):02X}", f"%25{ord(c):02x}", c.upper(), *(SLASHES if c == "/" else [])])
+        return chance.choice(
+            [f"%{ord(c):02x}", f"%{ord(c):02X}", f"%25{ord(c):02x}", c.upper(), *(SLASHES if c == "/" else [])]
+        )
+
     return "/" + "".join(map(disguise, path[1:]))
 
 
@@ -63,10 +80,15 @@ def most_lenient_reading(path):
 def no_spelling_of_a_path_leads_through_a_front_proxy_to_another_member(world, _):
     pod = SharedPod(world, GATEWAY_CLIENT_BUDGET="0", GATEWAY_WORKERS="1")
     for n, base_path in enumerate((PUBLIC, *PRIVATE)):
-        conf = unlimited(encodedSlashes=True, encodedSemicolons=True, headers={"response": {"set": {"X-Member": base_path}}})
+        conf = unlimited(
+            encodedSlashes=True, encodedSemicolons=True, headers={"response": {"set": {"X-Member": base_path}}}
+        )
         pod.add(f"m{n}", api(base_path, paths={"/*": {"get": OPEN}}), conf)
     gateway, chance, outcomes = pod.gateway.start(), random.Random(SEED), set()
-    direct, *proxies = (http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE) for port in (gateway.http, *front_proxy(world, gateway)))
+    direct, *proxies = (
+        http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
+        for port in (gateway.http, *front_proxy(world, gateway))
+    )
     for path in (spelling(chance) for _ in range(400)):
         for connection in (direct, *proxies):
             connection.request("GET", path)
@@ -87,28 +109,55 @@ def a_member_has_its_encoded_paths_its_errors_and_its_tools(world, _):
     pod.add("a", api("/a"), {"api": {"mcp": {"enabled": True}, "errors": "problem", "encodedSlashes": True}})
     pod.add("b", api("/b"), {"api": {"mcp": {"enabled": True}}})
     gateway = pod.gateway.start()
-    expected = {"/%61/open": 200, "/a/open?/b": 200, "/A/open": 404, "//a/open": 404, "/a%2fopen": 400, "/a;/open": 400, f"{METADATA}/c/mcp": 404}
+    expected = {
+        "/%61/open": 200,
+        "/a/open?/b": 200,
+        "/A/open": 404,
+        "//a/open": 404,
+        "/a%2fopen": 400,
+        "/a;/open": 400,
+        f"{METADATA}/c/mcp": 404,
+    }
     assert statuses(gateway, *expected) == list(expected.values())
-    assert ["problem" in call(gateway, path).headers["Content-Type"] for path in ("/a/%5c", "/b/%5c", "/c")] == [True, False, False]
+    assert ["problem" in call(gateway, path).headers["Content-Type"] for path in ("/a/%5c", "/b/%5c", "/c")] == [
+        True,
+        False,
+        False,
+    ]
 
     def tool_call(name, tool, **arguments):
         message = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": arguments}}
-        headers = {"Content-Type": "application/json", "Accept": "application/json, text/event-stream", "Authorization": "Bearer " + world.tokens.get("")}
+        headers = {
+            "Content-Type": "application/json",
+            "Accept": "application/json, text/event-stream",
+            "Authorization": "Bearer " + world.tokens.get(""),
+        }
         return json.loads(call(gateway, f"/{name}/mcp", headers, "POST", json.dumps(message)).body)["result"]
+
     for name in "ab":
         assert json.loads(get(gateway, f"{METADATA}/{name}/mcp")[1])["resource"].endswith(f"/{name}/mcp")
         assert json.loads(tool_call(name, "get_open")["content"][0]["text"])["target"] == f"/{name}/open"
-    assert [bool(tool_call("a", "get_files_special_what", what=what).get("isError")) for what in ("b/open", "../../../b/open")] == [False, True]
+    assert [
+        bool(tool_call("a", "get_files_special_what", what=what).get("isError"))
+        for what in ("b/open", "../../../b/open")
+    ] == [False, True]
     return gateway
 
 
 @pytest.mark.story
 def a_member_at_the_root_gets_neither_the_pods_paths_nor_apikey_and_token(world, _):
     pod = SharedPod(world)
-    securities = [{"name": "keys", "type": "apikey"}, {"name": "km", "type": "oauth", "endpoint": url(world.backend.port)}]
+    securities = [
+        {"name": "keys", "type": "apikey"},
+        {"name": "km", "type": "oauth", "endpoint": url(world.backend.port)},
+    ]
     pod.add("a", api("/"), {"api": {"security": ["keys", "km"]}, "securities": securities})
     gateway = pod.gateway.start()
-    assert [curl(gateway, path, "-u", "keeper:of keys")[0] for path in ("/open", "/apikey", "/token")] == [200, 404, 404]
+    assert [curl(gateway, path, "-u", "keeper:of keys")[0] for path in ("/open", "/apikey", "/token")] == [
+        200,
+        404,
+        404,
+    ]
     assert not is_listening(gateway.tokens)
     pod.members.update({"a_conf": "{", "a_base-paths": "/"})
     gateway.stop()

@@ -1,4 +1,5 @@
 """Nothing that one member of a shared gateway trusts, caches or is given counts for another."""
+
 import base64
 import json
 import re
@@ -30,13 +31,25 @@ def logins(world):
     return {
         "users": (secured_by("users", "basic"), {"Authorization": basic("admin", "admin")}, users(("admin", "other"))),
         "keys": (secured_by("keys", "apikey"), {"api_key": api_key()}, api_keys(False, "11" * 32)),
-        "km": (secured_by("km", "oauth", endpoint=url(world.backend.port)), {"Authorization": "Bearer good-1"}, key_manager(password="other")),
-        "default-security-jwt": ({}, {"Authorization": "Bearer " + world.tokens.get("")}, json.dumps({"type": "jwt", "entries": []} | denying)),
+        "km": (
+            secured_by("km", "oauth", endpoint=url(world.backend.port)),
+            {"Authorization": "Bearer good-1"},
+            key_manager(password="other"),
+        ),
+        "default-security-jwt": (
+            {},
+            {"Authorization": "Bearer " + world.tokens.get("")},
+            json.dumps({"type": "jwt", "entries": []} | denying),
+        ),
     }
 
 
-@pytest.mark.story(variants=[("{name}: " + security, security, status)
-                             for security, status in (("users", 401), ("keys", 401), ("km", 500), ("default-security-jwt", 403))])
+@pytest.mark.story(
+    variants=[
+        ("{name}: " + security, security, status)
+        for security, status in (("users", 401), ("keys", 401), ("km", 500), ("default-security-jwt", 403))
+    ]
+)
 def a_security_of_a_member_admits_callers_only_by_its_own_file(world, _, security, refusal):
     conf, headers, refusing = logins(world)[security]
     pod = SharedPod(world, GATEWAY_WORKERS="1", GATEWAY_LOG_LEVEL="notice")
@@ -49,6 +62,7 @@ def a_security_of_a_member_admits_callers_only_by_its_own_file(world, _, securit
 
     def file_is_reported():
         return f"{security}.json" in json.dumps(pod.report("b"))
+
     assert both() == [200, refusal], both()
     pod.write_credentials("b", security, admitting)
     wait("the new file", lambda: both() == [200, 200] and file_is_reported())
@@ -73,7 +87,10 @@ def members_with_one_issuer_name_have_their_own_keys(world, _):
             issuer.keys = [algorithms.jwk(key, "RSA", kid="same")]
             pod.add(name, api(f"/{name}"), {"securities": [jwt({"jwksUrl": url(issuer.port)})]})
         gateway = pod.gateway.start()
-        found = [statuses(gateway, "/a/secured", "/b/secured", token=token(world, key, "RS256", "same")) for key in keys.values()]
+        found = [
+            statuses(gateway, "/a/secured", "/b/secured", token=token(world, key, "RS256", "same"))
+            for key in keys.values()
+        ]
         assert found == [[200, 401], [401, 200]]
         issuers[0].status = 404
         revision = pod.offer("c", api("/c"), {"securities": [jwt({"jwksUrl": url(issuers[0].port) + "/other"})]})
@@ -84,7 +101,9 @@ def members_with_one_issuer_name_have_their_own_keys(world, _):
 @pytest.mark.story
 def members_share_the_fetch_of_equal_keys(world, _):
     names = [f"m{n}" for n in range(12)]
-    old, new = (token(world, key, "RS256", kid) for key, kid in ((world.tokens.key, "old"), (world.tokens.other, "new")))
+    old, new = (
+        token(world, key, "RS256", kid) for key, kid in ((world.tokens.key, "old"), (world.tokens.other, "new"))
+    )
 
     def results(text):
         return set(statuses(gateway, *(f"/{name}/secured" for name in names), token=text))
@@ -113,8 +132,15 @@ def a_member_gets_no_keys_from_a_server_that_only_another_trusts(world, _):
         pod = SharedPod(world, GATEWAY_WORKERS="1")
         gateway = pod.gateway.start()
         pod.add("a", api("/a"), {"securities": [jwt(keys | {"jwksCa": certificate.read_text()})]})
-        pod.add("b", api("/b"), {"securities": [jwt(keys)], "certificates": [{"name": "own", "pem": certificate.read_text()}]})
-        assert pod.refusal("c", pod.offer("c", api("/c"), {"securities": [jwt(keys)]}))["reason"] == "IssuerKeysUnavailable"
+        pod.add(
+            "b",
+            api("/b"),
+            {"securities": [jwt(keys)], "certificates": [{"name": "own", "pem": certificate.read_text()}]},
+        )
+        assert (
+            pod.refusal("c", pod.offer("c", api("/c"), {"securities": [jwt(keys)]}))["reason"]
+            == "IssuerKeysUnavailable"
+        )
     return gateway
 
 
@@ -125,17 +151,24 @@ def members_with_one_backend_share_no_trust_login_or_connection(world, _):
         backend.context.load_verify_locations(folder / "ca.crt")
         backend.context.verify_mode = ssl.CERT_REQUIRED
         address = f"https://tls.test:{backend.port}"
-        login = {"GATEWAY_LOGIN_0_backends": address, "GATEWAY_LOGIN_0_tls_crt": (folder / "server.crt").read_text(),
-                 "GATEWAY_LOGIN_0_tls_key": (folder / "server.key").read_text()}
+        login = {
+            "GATEWAY_LOGIN_0_backends": address,
+            "GATEWAY_LOGIN_0_tls_crt": (folder / "server.crt").read_text(),
+            "GATEWAY_LOGIN_0_tls_key": (folder / "server.key").read_text(),
+        }
         conf = {"api": {"backends": [{"url": address}]}}
         trust = {"certificates": [{"name": "own", "pem": (folder / "untrusted.crt").read_text()}]}
         pod = SharedPod(world, GATEWAY_WORKERS="1", **login)
         pod.add("both", api("/both"), conf | trust, environment=login)
         pod.add("trust", api("/trust"), conf | trust)
         pod.add("login", api("/login"), conf, environment=login)
-        pod.add("public", api("/public"), {"api": {"backends": [{"url": f"https://tls.test:{world.tls.port}"}]}} | trust)
+        pod.add(
+            "public", api("/public"), {"api": {"backends": [{"url": f"https://tls.test:{world.tls.port}"}]}} | trust
+        )
         gateway = pod.gateway.start()
-        served = [name for name in ("both", "trust", "login", "both", "public") if statuses(gateway, f"/{name}/open") == [200]]
+        served = [
+            name for name in ("both", "trust", "login", "both", "public") if statuses(gateway, f"/{name}/open") == [200]
+        ]
         assert (served, backend.requests) == (["both", "both", "public"], 2)
     gateway.stop()
     assert all("member: trust" in line for line in gateway.findings()), gateway.findings()
@@ -146,12 +179,17 @@ def members_have_their_own_hooks_and_backend_tokens(world, _):
     pod = SharedPod(world, GATEWAY_WORKERS="1")
     pod.credentials.files["backend-jwt.key"] = world.tokens.other.read_text()
     for name in "ab":
-        files = {"api.json": json.dumps(api(f"/{name}") | {"x-apim-request-hook": "mark.lua"}),
-                 "mark.lua": f'request.headers["x-hook"] = "{name}"'}
+        files = {
+            "api.json": json.dumps(api(f"/{name}") | {"x-apim-request-hook": "mark.lua"}),
+            "mark.lua": f'request.headers["x-hook"] = "{name}"',
+        }
         pod.add(name, files, {"backendJwt": {"issuer": name}})
     gateway = pod.gateway.start()
     for name in "abab":
-        seen = {header.lower(): value for header, value in json.loads(get(gateway, f"/{name}/secured", world.tokens.get(""))[1])["headers"]}
+        seen = {
+            header.lower(): value
+            for header, value in json.loads(get(gateway, f"/{name}/secured", world.tokens.get(""))[1])["headers"]
+        }
         claims = json.loads(base64.urlsafe_b64decode(seen["x-jwt-assertion"].split(".")[1] + "=="))
         assert (seen["x-hook"], claims["iss"]) == (name, name)
     return gateway
@@ -160,8 +198,18 @@ def members_have_their_own_hooks_and_backend_tokens(world, _):
 @pytest.mark.story
 def one_poll_of_the_portal_is_evaluated_for_each_member(world, _):
     port, bearer = free_port(), a_token(world, "mine")
-    with running(Portal(port, "api:online/a blocked", "api:online/b deprecated 5 0 /b", "api:online/late blocked", "api:other/b blocked")) as portal:
-        pod = SharedPod(world, GATEWAY_WORKERS="1", PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/gateway/live", API_NAME="a")
+    with running(
+        Portal(
+            port,
+            "api:online/a blocked",
+            "api:online/b deprecated 5 0 /b",
+            "api:online/late blocked",
+            "api:other/b blocked",
+        )
+    ) as portal:
+        pod = SharedPod(
+            world, GATEWAY_WORKERS="1", PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/gateway/live", API_NAME="a"
+        )
         pod.add("a", api("/a"))
         pod.add("b", api("/b"))
         gateway, paths = pod.gateway.start(), ("/a/secured", "/b/secured", "/late/secured")
@@ -176,7 +224,9 @@ def one_poll_of_the_portal_is_evaluated_for_each_member(world, _):
 
 
 @pytest.mark.story
-def a_silent_key_manager_takes_no_introspections_from_another_member(world, _):  # full (wide): it opens a thousand connections
+def a_silent_key_manager_takes_no_introspections_from_another_member(
+    world, _
+):  # full (wide): it opens a thousand connections
     with socket.create_server(("127.0.0.1", 0), backlog=2 * MAX_INTROSPECTIONS) as silent:
         pod = SharedPod(world, GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0", GATEWAY_MEMORY_MIB="2048")
         pod.add("a", api("/a"), secured_by("km", "oauth", endpoint=url(silent.getsockname()[1])))
@@ -184,7 +234,9 @@ def a_silent_key_manager_takes_no_introspections_from_another_member(world, _): 
         gateway = pod.gateway.start()
         for n in range(MAX_INTROSPECTIONS):
             with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as client:
-                client.sendall(f"GET /a/secured HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer token-{n}\r\n\r\n".encode())
+                client.sendall(
+                    f"GET /a/secured HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer token-{n}\r\n\r\n".encode()
+                )
         assert statuses(gateway, "/b/secured", "/a/secured", token="good-1") == [200, 500]
     return gateway
 
@@ -197,5 +249,7 @@ def failed_lookups_and_authorizations_name_their_member_in_the_log(world, _):
     gateway = pod.gateway.start()
     assert 200 not in statuses(gateway, "/a/secured", "/b/secured", token=world.tokens.get(""))
     log = gateway.err_path.read_text()
-    assert re.search(r"authorization service .*, member: a$", log, re.M) and re.search(r"DNS lookup .*, member: b$", log, re.M), log
+    assert re.search(r"authorization service .*, member: a$", log, re.M) and re.search(
+        r"DNS lookup .*, member: b$", log, re.M
+    ), log
     return gateway

@@ -1,4 +1,5 @@
 """No caller, file or address harms another one."""
+
 import json
 import os
 import signal
@@ -27,23 +28,40 @@ def callers_of_an_ordinary_issuer_have_their_own_limits(world, _):
     contract["limits"]["subscription"][0]["count"] = 1
     gateway = world.gateway(json.dumps(contract)).start()
     claims = {name: CLAIMS[name] for name in ("iss", "aud", "exp")} | {"scope": "read"}
-    tokens = [world.tokens.sign(claims | more) for more in (
-        {"sub": "ann", "azp": "shop"}, {"sub": "bob", "azp": "shop"}, {"sub": "ann", "client_id": "till"}, {"sub": "ann"})]
+    tokens = [
+        world.tokens.sign(claims | more)
+        for more in (
+            {"sub": "ann", "azp": "shop"},
+            {"sub": "bob", "azp": "shop"},
+            {"sub": "ann", "client_id": "till"},
+            {"sub": "ann"},
+        )
+    ]
     for expected in (200, 429):
         assert [get(gateway, "/store/v1.0.0/products/1", token)[0] for token in tokens] == [expected] * 4
         assert [get(gateway, "/users/opaque", f"good-for-{user}")[0] for user in ("ann", "bob")] == [expected] * 2
-        assert [get(gateway, "/users/basic", headers={"Authorization": basic(*user)})[0]
-                for user in (("admin", "admin"), ("old", "older"))] == [expected] * 2
-    logged = {(line.get("issuer"), line.get("application"), line["user"]) for line in gateway.logged("/store/v1.0.0/products/1", 8)}
-    assert logged == {(CLAIMS["iss"], *caller) for caller in (("shop", "ann"), ("shop", "bob"), ("till", "ann"), (None, "ann"))}, logged
+        assert [
+            get(gateway, "/users/basic", headers={"Authorization": basic(*user)})[0]
+            for user in (("admin", "admin"), ("old", "older"))
+        ] == [expected] * 2
+    logged = {
+        (line.get("issuer"), line.get("application"), line["user"])
+        for line in gateway.logged("/store/v1.0.0/products/1", 8)
+    }
+    assert logged == {
+        (CLAIMS["iss"], *caller) for caller in (("shop", "ann"), ("shop", "bob"), ("till", "ann"), (None, "ann"))
+    }, logged
     return gateway
 
 
 @pytest.mark.story
 def a_protocol_that_the_backend_lacks_opens_no_circuit_for_others(world, _):
     a, b = Backend(), Backend()
-    gateway = endpoints.start(world, {"url": endpoints.url(a), "breaker": BREAKER},
-                              failover={"url": endpoints.url(a), "further": [endpoints.url(b)], "failover": True})
+    gateway = endpoints.start(
+        world,
+        {"url": endpoints.url(a), "breaker": BREAKER},
+        failover={"url": endpoints.url(a), "further": [endpoints.url(b)], "failover": True},
+    )
 
     def grpc_circuit_opens():
         """A call does not count if the backend fails before the body has arrived, so the number of calls varies."""
@@ -95,8 +113,10 @@ def a_body_that_the_client_does_not_finish_opens_no_circuit(world, _):
 def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
     backend = Backend()
     gateway = endpoints.start(world, {"url": endpoints.url(backend), "breaker": BREAKER | {"resetMs": 200}})
-    for request in (b"GET /pool/files/special/drip HTTP/1.1\r\nHost: x\r\n\r\n",
-                    b"POST /pool/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf"):
+    for request in (
+        b"GET /pool/files/special/drip HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"POST /pool/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf",
+    ):
         backend.always = 500
         wait("an open circuit", lambda: endpoints.ask(gateway) == (500, endpoints.FAULT))
         backend.always, clients, before = None, [], backend.connections
@@ -106,6 +126,7 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
             clients.append(Connection(gateway.http))
             clients[-1].send(request)
             return backend.connections > before
+
         wait("a trial", is_trial)
         wait("a closed circuit", lambda: endpoints.ask(gateway)[0] == 200, 45)  # the trial itself times out after 60 s
         for client in clients:
@@ -117,13 +138,16 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
 def what_the_backend_learns_about_a_caller_is_cached_for_no_other(world, _):
     gateway = cache.keeping(world)
     path = cache.say(body="{n}", h="Cache-Control:max-age=100")
-    forged = [cache.is_kept(gateway, path, **header) for header in ({"Host": "other.example"}, {"X_Forwarded_For": "<b>"})]
+    forged = [
+        cache.is_kept(gateway, path, **header) for header in ({"Host": "other.example"}, {"X_Forwarded_For": "<b>"})
+    ]
     usual = cache.is_kept(gateway, path)
     assert len({*forged, usual}) == 3, (forged, usual)
 
     def body(path, *options, url=f"http://127.0.0.1:{gateway.http}"):
         command = ["curl", "-gsk", "-H", f"Host: 127.0.0.1:{gateway.http}", *options, f"{url}/kept{path}"]
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
     assert body(path, url=f"https://127.0.0.1:{gateway.https}") != usual
     assert body(path, "--interface", "127.0.0.2") == usual, "addresses share a response that does not vary by them"
     varied = cache.say(body="{n}", h=["Cache-Control:max-age=100", "Vary:X-Forwarded-For"])
@@ -137,6 +161,7 @@ def a_missing_file_of_credentials_does_not_freeze_the_others(world, _):
 
     def status(path, *user):
         return get(gateway, path, headers={"Authorization": basic(*user)})[0]
+
     (gateway.credentials / "more-users.json").unlink()
     gateway.write_credentials("users", users(("admin", "fresh")))
     wait("the new password", lambda: status("/users/basic", "admin", "fresh") == 200)
@@ -155,8 +180,13 @@ def key_managers_and_issuers_are_tried_at_every_address(world, _):
     issuer = jwks.Issuer()
     issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="known")]
     # A listener with a full backlog drops SYNs, as a host does that is down.
-    with socket.create_server(("127.0.0.2", issuer.port), backlog=0), socket.create_connection(("127.0.0.2", issuer.port)):
-        gateway = jwks.started(world, f"http://silent.test:{issuer.port}/", GATEWAY_HOSTS=str(hosts), GATEWAY_WORKERS="1")
+    with (
+        socket.create_server(("127.0.0.2", issuer.port), backlog=0),
+        socket.create_connection(("127.0.0.2", issuer.port)),
+    ):
+        gateway = jwks.started(
+            world, f"http://silent.test:{issuer.port}/", GATEWAY_HOSTS=str(hosts), GATEWAY_WORKERS="1"
+        )
         assert jwks.status(gateway, jwks.token(world, "P-256", "ES256", "known")) == 200
     issuer.stop()
     return gateway
@@ -181,12 +211,24 @@ def keys_that_cannot_be_fetched_are_not_a_bad_signature(world, _):
 @pytest.mark.story
 def the_programs_of_a_checkout_find_each_other(world, _):
     path = world.folder / "checkout.yaml"
-    path.write_text(document("A", "/a", "paths: {/open: {get: {x-wso2-disable-security: true}}}", f"http://127.0.0.1:{world.backend.port}"))
+    path.write_text(
+        document(
+            "A",
+            "/a",
+            "paths: {/open: {get: {x-wso2-disable-security: true}}}",
+            f"http://127.0.0.1:{world.backend.port}",
+        )
+    )
     gateway = world.gateway("{}", GATEWAY_USAGE_URL=f"nats://127.0.0.1:{world.refused}", GATEWAY_PRE_STOP_SECONDS="0")
     del gateway.environment["GATEWAY_MODULE"]
     with open(gateway.err_path, "ab") as err:
-        gateway.process = subprocess.Popen([gateway.binary, path], env=gateway.environment, stdout=subprocess.DEVNULL, stderr=err)
-    wait("the gateway's health", lambda: gateway.process.poll() is not None or says_healthy(gateway.address, gateway.http))
+        gateway.process = subprocess.Popen(
+            [gateway.binary, path], env=gateway.environment, stdout=subprocess.DEVNULL, stderr=err
+        )
+    wait(
+        "the gateway's health",
+        lambda: gateway.process.poll() is not None or says_healthy(gateway.address, gateway.http),
+    )
     assert gateway.process.poll() is None, gateway.err_path.read_text()
     assert get(gateway, "/a/open")[0] == 200
     assert gateway.stop(signal.SIGTERM) == 0

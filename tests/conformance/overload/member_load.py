@@ -1,4 +1,5 @@
 """A member that is overloaded or abused leaves room for the equal operations of another."""
+
 import contextlib
 import json
 import socket
@@ -47,7 +48,9 @@ def a_member_that_hangs_on_many_operations_leaves_room_for_calls(world, _):
         open_files_limit(gateway)
         with crowd.Crowd(gateway.start().address, gateway.https) as clients:
             heads = (h2.get(b"/sick/hang%d" % (n % 40)) for n in range(crowd.STREAMS_PER_CONNECTION))
-            frames = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * n + 1, head) for n, head in enumerate(heads))
+            frames = b"".join(
+                h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * n + 1, head) for n, head in enumerate(heads)
+            )
             for _ in range(5):
                 clients.http2(frames)
             assert wait_for_decisions(gateway, backend, 500) < 500
@@ -60,8 +63,10 @@ def a_member_that_hangs_leaves_room_for_bodies(world, _, n_addresses):
     def post(path, caller, size):
         body = json.dumps([1]).ljust(size)
         connection = socket.create_connection((gateway.address, gateway.http), PATIENCE)
-        connection.sendall(f"POST {path} HTTP/1.1\r\nHost: shop\r\nX-Forwarded-For: 192.0.2.{caller}\r\nContent-Type: application/json\r\n"
-                           f"Content-Length: {size}\r\n\r\n{body}".encode())
+        connection.sendall(
+            f"POST {path} HTTP/1.1\r\nHost: shop\r\nX-Forwarded-For: 192.0.2.{caller}\r\nContent-Type: application/json\r\n"
+            f"Content-Length: {size}\r\n\r\n{body}".encode()
+        )
         return connections.enter_context(connection)
 
     with running(crowd.Backend()) as backend, contextlib.ExitStack() as connections:
@@ -83,6 +88,7 @@ def failed_logins_at_one_member_delay_no_login_at_another(world, _):  # full (wi
 
     def delays(name):
         return gateway.metric(rf'gateway_client_budget_exceeded_total\{{member="{name}",step="login"\}}')
+
     wait("an empty budget", lambda: get(gateway, "/twin/secured", world.tokens.get("other-key")) and delays("twin"))
     assert get(gateway, "/orders/secured", world.tokens.get(""))[0] == 200 and delays("orders") == 0
     return gateway

@@ -1,4 +1,5 @@
 """Bodies and replaced revisions share one budget, which follows the pod's memory limit."""
+
 import contextlib
 import http.client
 import http.server
@@ -103,8 +104,10 @@ def a_body_waits_for_memory_while_small_ones_and_other_addresses_pass(world, _):
         gateway = started(world, backend)
         held = share_fill(gateway, backend)
         assert result(send(gateway, numbers(8 * MIB), source="127.0.0.2")) == 8 * MIB
-        with subprocess.Popen(["curl", "-sk", "--http2", "--json", f"@{file}", f"https://127.0.0.1:{gateway.https}/shop/body"],
-                              stdout=subprocess.PIPE) as http2:
+        with subprocess.Popen(
+            ["curl", "-sk", "--http2", "--json", f"@{file}", f"https://127.0.0.1:{gateway.https}/shop/body"],
+            stdout=subprocess.PIPE,
+        ) as http2:
             waiting = [send(gateway, numbers(40_000), is_chunked=is_chunked) for is_chunked in (False, True)]
             send(gateway, numbers(40_000)).close()
             wait("the client that left", lambda: any(line["status"] == 499 for line in gateway.log()))
@@ -123,7 +126,7 @@ def a_body_that_gets_no_memory_is_refused_and_a_dead_worker_holds_none(world, _)
         gateway = started(world, backend)
         held = share_fill(gateway, backend)
         assert result(send(gateway, numbers(8 * MIB))) == (503, "5")
-        line, = gateway.logged("/shop/body")
+        (line,) = gateway.logged("/shop/body")
         assert line["reason"] == "unavailable" and "no memory" in line["detail"] and line["ms"] >= 9000, line
         assert gateway.metric(USED) == 25 * MIB
         old = gateway.workers()
@@ -151,7 +154,9 @@ def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _): 
     with running(Backend(), streams.StreamBackend()) as (backend, events), contextlib.ExitStack() as stack:
         large = document(backend.port)
         large["paths"] |= {f"/{i}".ljust(900, "x"): {"get": OPEN} for i in range(500)}
-        large["paths"]["/stream"] = {"get": OPEN | {"x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:{events.port}"]}}}
+        large["paths"]["/stream"] = {
+            "get": OPEN | {"x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:{events.port}"]}}
+        }
         pod = Pod(world, large, {"api": API})
         gateway = pod.gateway
         kills = stack.enter_context(limited(gateway, 128))
@@ -167,6 +172,7 @@ def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _): 
                 if (size := result(send(gateway, body, source=f"127.0.1.{i + 1}", is_chunked=i % 2))) != (503, "5"):
                     break
             return size
+
         name = pod.offer(api=API)
         sizes = in_parallel(16, upload)
         assert kills() == 0

@@ -1,4 +1,5 @@
 """Requests that are refused or not yet authenticated cost other callers nothing."""
+
 import pytest
 
 from support import crowd
@@ -16,7 +17,9 @@ def refusals(stranger, _, n):
 
 
 def logins(stranger, world, n):
-    stranger.late_uploads(n, b"/shop/secured", [(b"authorization", b"Bearer " + world.tokens.get("other-key").encode())])
+    stranger.late_uploads(
+        n, b"/shop/secured", [(b"authorization", b"Bearer " + world.tokens.get("other-key").encode())]
+    )
 
 
 def unfinished_mcp_messages(stranger, _, n):
@@ -33,7 +36,9 @@ def unread_probes(stranger, _, n):
 
 LOADS = [refusals, logins, unfinished_mcp_messages, unread_refusals_of_nginx, unread_probes]
 VARIANTS = [(f"{load.__name__}_from_one_address_{{name}}", load, 1) for load in LOADS]
-VARIANTS += [(f"{load.__name__}_from_many_addresses_{{name}}", load, 30) for load in (unfinished_mcp_messages, unread_probes)]
+VARIANTS += [
+    (f"{load.__name__}_from_many_addresses_{{name}}", load, 30) for load in (unfinished_mcp_messages, unread_probes)
+]
 
 
 @pytest.mark.story(variants=VARIANTS)

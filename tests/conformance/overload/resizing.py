@@ -1,4 +1,5 @@
 """The gateway follows the memory limit of its cgroup, and the socket buffers that the cgroup reports."""
+
 import contextlib
 
 import pytest
@@ -37,6 +38,7 @@ def shedding_and_the_budget_follow_a_resize(world, _):  # full (wide): it needs 
             update(mib)
             gateway.wait_in_each_worker("the new limit", lambda: gateway.metric(LIMIT) == mib * MIB)
             assert gateway.metric("gateway_memory_budget_bytes") == (mib - 16) * MIB // 2
+
         resize(40)
         clients.hanging_streams(1500)
         admitted = wait_for_decisions(gateway, backend, 1500)

@@ -1,4 +1,5 @@
 """The kernel buffers little for a transfer that has paused."""
+
 import contextlib
 import ssl
 import struct
@@ -25,11 +26,13 @@ def buffers_settle(gateway, backend, push=lambda: None):
         gateway.wait_until_idle()
         seen.append(crowd.socket_buffer_bytes(f"sport = :{gateway.https} or dport = :{backend.port}"))
         return seen[-1] > MIB and seen[-5:] == seen[-1:] * 5
+
     wait("full buffers", is_settled)
     return seen[-1]
 
 
 # Each of these begins a transfer, and returns its connection if the client has more to send.
+
 
 def download(clients):
     assert clients.paused_download().status == 200
@@ -43,13 +46,17 @@ def http2_download(clients):
 
 
 def upload(clients):
-    connection = clients.connect(b"PUT /shop/file HTTP/1.1\r\nHost: shop\r\nContent-Length: %d\r\n\r\n" % (100 * FILE_BYTES))
+    connection = clients.connect(
+        b"PUT /shop/file HTTP/1.1\r\nHost: shop\r\nContent-Length: %d\r\n\r\n" % (100 * FILE_BYTES)
+    )
     connection.sendall(bytes(FILE_BYTES // 8))
     connection.setblocking(False)
     return connection
 
 
-@pytest.mark.story(variants=[(f"a_paused_{begin.__name__}_{{name}}", begin) for begin in (download, http2_download, upload)])
+@pytest.mark.story(
+    variants=[(f"a_paused_{begin.__name__}_{{name}}", begin) for begin in (download, http2_download, upload)]
+)
 def has_small_socket_buffers(world, _, begin):
     with running(crowd.Backend()) as backend:
         gateway = pod_of(world, backend, 1, {"api": {"rateLimits": [], "maxBodySize": "2Gi"}}).gateway.start()
@@ -61,6 +68,7 @@ def has_small_socket_buffers(world, _, begin):
                     with contextlib.suppress(ssl.SSLWantWriteError):
                         while True:
                             connection.send(bytes(16384))
+
             assert buffers_settle(gateway, backend, push) < TRANSFERS * MAX_BYTES_EACH + BULK_BYTES
     return gateway
 

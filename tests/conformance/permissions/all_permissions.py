@@ -1,4 +1,5 @@
 """Every call of the table. This file runs only on request, and in FULL=soak."""
+
 import pytest
 
 from .model import OPAQUE_KINDS

@@ -1,4 +1,5 @@
 """A sample of the table runs by default, and CASES='all permissions' runs all of it. SEED=n draws another sample."""
+
 import os
 import random
 import re
@@ -26,8 +27,11 @@ def guard_reasons():
     """Returns the log's reason for each refusal that denies a permission."""
     rows = re.findall(r"\[REFUSAL_(\w+)\] = \{(.*?)\},\n", (ROOT / "gateway/core/refusal.c").read_text(), re.S)
     assert set(NOT_PROVOKED) <= {name for name, _ in rows}
-    return {re.search(r'\.reason = "(.*?)"', row)[1] for name, row in rows
-            if re.search(r"status = 403|RANK_FORBIDDEN|RANK_REVOKED", row) and name not in NOT_PROVOKED}
+    return {
+        re.search(r'\.reason = "(.*?)"', row)[1]
+        for name, row in rows
+        if re.search(r"status = 403|RANK_FORBIDDEN|RANK_REVOKED", row) and name not in NOT_PROVOKED
+    }
 
 
 @pytest.mark.story(variants=[(f"{{name}}, with {protocol}", protocol) for protocol in OPAQUE_KINDS])
@@ -49,7 +53,11 @@ def a_sample_of_credentials_and_guards_agrees_with_the_model(world, _, protocol)
 def the_table_has_every_kind_of_credential_and_every_guard(*_):
     constants = set(re.findall(r"^\tCREDENTIAL_(\w+),", (ROOT / "gateway/core/auth/permission.h").read_text(), re.M))
     crossed = {kind.constant for kinds in (COMMON_KINDS, *OPAQUE_KINDS.values()) for kind in kinds}
-    assert constants - crossed == {"CERTIFICATE", "SESSION"}, "add the kind to permissions/model.py; only certificates and sessions are modes"
+    assert constants - crossed == {"CERTIFICATE", "SESSION"}, (
+        "add the kind to permissions/model.py; only certificates and sessions are modes"
+    )
     settings = set(re.findall(r'^\t\{ "(x-[\w-]+)",[^,]*\bGUARDS\b', (ROOT / "compiler/extension.c").read_text(), re.M))
     used = {name for extensions in (*GUARDS.values(), *MODES.values()) for name in extensions}
-    assert settings - used == {"x-apim-headers", "x-apim-rate-limits"}, "add the guard to permissions/table.py if it decides who may call"
+    assert settings - used == {"x-apim-headers", "x-apim-rate-limits"}, (
+        "add the guard to permissions/table.py if it decides who may call"
+    )

@@ -1,4 +1,5 @@
 """Issues each kind of credential to the model's people, and plays their key manager."""
+
 import base64
 import http.server
 import json
@@ -26,12 +27,20 @@ def role_of(person):
 
 
 def claims_of(person, issuer, versions, own_gateway=GATEWAY):
-    claims = {"sub": person, "client_id": person, "exp": CLAIMS["exp"], "scope": scope_of(person), "role": role_of(person),
-              "keytype": "SANDBOX" if person == "sandbox" else "PRODUCTION",
-              "jti": f"P_{JOINED_KEY.decode()}.1" if person == "joined" else f"{person}.1"}
+    claims = {
+        "sub": person,
+        "client_id": person,
+        "exp": CLAIMS["exp"],
+        "scope": scope_of(person),
+        "role": role_of(person),
+        "keytype": "SANDBOX" if person == "sandbox" else "PRODUCTION",
+        "jti": f"P_{JOINED_KEY.decode()}.1" if person == "joined" else f"{person}.1",
+    }
     if not issuer:
         return claims
-    gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(person, {"gateway": own_gateway})
+    gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(
+        person, {"gateway": own_gateway}
+    )
     name = "Canteen" if person == "unsubscribed" else TITLE
     apis = [{"name": name, "version": version, "subscriptionTier": "Unlimited"} | gateway for version in versions]
     return claims | {"iss": issuer, "subscribedAPIs": apis}
@@ -39,7 +48,13 @@ def claims_of(person, issuer, versions, own_gateway=GATEWAY):
 
 def joined_line(version):
     """Returns the line of the portal's live list for the subscription of "joined"."""
-    digest = openssl("mac", "-macopt", f"hexkey:{JOINED_KEY.hex()}", "SIPHASH", data=f"joined {GATEWAY}\0{TITLE}\0{version}\0".encode())
+    digest = openssl(
+        "mac",
+        "-macopt",
+        f"hexkey:{JOINED_KEY.hex()}",
+        "SIPHASH",
+        data=f"joined {GATEWAY}\0{TITLE}\0{version}\0".encode(),
+    )
     return f"hash:{digest[:24].decode().lower()} all"
 
 
@@ -50,9 +65,14 @@ def portal_keys(tokens):
 def security_files():
     """Returns what security-svc would mount for each Security."""
     known = [person for person in PEOPLE if person != "forged"]
-    files = {"staff": '{"type": "jwt"}', "portal": '{"type": "jwt"}', "opaque": key_manager(), "keys": api_keys(False),
-             "users": users(*((person, "word", scope_of(person)) for person in known)),
-             "jobs": consumers(*(consumer(p, f"key-{p}", scopes=[scope_of(p)], claims={"role": role_of(p)}) for p in known))}
+    files = {
+        "staff": '{"type": "jwt"}',
+        "portal": '{"type": "jwt"}',
+        "opaque": key_manager(),
+        "keys": api_keys(False),
+        "users": users(*((person, "word", scope_of(person)) for person in known)),
+        "jobs": consumers(*(consumer(p, f"key-{p}", scopes=[scope_of(p)], claims={"role": role_of(p)}) for p in known)),
+    }
     deny = {name: [{"claim": "sub", "values": [f"denied-by-{name}"]}] for name in files}
     deny["opaque"].append({"claim": "client_id", "values": ["bad-client"]})
     deny["staff"].append({"claim": "role", "values": ["intern"]})
@@ -61,9 +81,18 @@ def security_files():
 
 def twin_security_files():
     """Returns the files of a twin, which knows only the person "forged", and whose deny lists name "ann"."""
-    files = {"staff": '{"type": "jwt"}', "portal": '{"type": "jwt"}', "opaque": key_manager(), "keys": api_keys(False, "00" * 32),
-             "users": users(("forged", "word", "admin")), "jobs": consumers(consumer("forged", "key-forged", scopes=["admin"]))}
-    return {name: json.dumps(json.loads(text) | {"deny": [{"claim": "sub", "values": ["ann"]}]}) for name, text in files.items()}
+    files = {
+        "staff": '{"type": "jwt"}',
+        "portal": '{"type": "jwt"}',
+        "opaque": key_manager(),
+        "keys": api_keys(False, "00" * 32),
+        "users": users(("forged", "word", "admin")),
+        "jobs": consumers(consumer("forged", "key-forged", scopes=["admin"])),
+    }
+    return {
+        name: json.dumps(json.loads(text) | {"deny": [{"claim": "sub", "values": ["ann"]}]})
+        for name, text in files.items()
+    }
 
 
 def credential_headers(tokens, credential, versions):
@@ -94,22 +123,35 @@ class Handler(http.server.BaseHTTPRequestHandler):
         person, separator, issuer = token.partition("~")
         if not separator or (person == "forged") != self.server.is_twin:
             return {"active": False}
-        return claims_of(person, issuer, self.server.versions, "online/twin" if self.server.is_twin else GATEWAY) | {"active": True}
+        return claims_of(person, issuer, self.server.versions, "online/twin" if self.server.is_twin else GATEWAY) | {
+            "active": True
+        }
 
     def validate(self, request):
         token = self.introspect(request["accessToken"])
         if not token["active"]:
             return validatekey.answer({"authorized": "false", "validationStatus": "900901"})
-        fields = {"authorized": "true", "endUserName": token["sub"], "consumerKey": token["client_id"], "tier": "Unlimited",
-                  "applicationTier": "Unlimited", "type": token["keytype"]}
+        fields = {
+            "authorized": "true",
+            "endUserName": token["sub"],
+            "consumerKey": token["client_id"],
+            "tier": "Unlimited",
+            "applicationTier": "Unlimited",
+            "type": token["keytype"],
+        }
         if token.get("iss") == "portal":
             encoded = base64.b64encode(json.dumps(token).encode())
-            header = b'<soapenv:Header><introspection xmlns="urn:apim.wso2.com:portal">%s</introspection></soapenv:Header>' % encoded
+            header = (
+                b'<soapenv:Header><introspection xmlns="urn:apim.wso2.com:portal">%s</introspection></soapenv:Header>'
+                % encoded
+            )
             return validatekey.answer(fields).replace(b"<soapenv:Body>", header + b"<soapenv:Body>")
         # A third party judges the document's scopes, and does not know the API's rules.
         if not request["matchingResource"].startswith(("/document-scope/", "/x-scope/")):
             return validatekey.answer(fields | {"scopes": token["scope"]})
-        return validatekey.answer(fields if token["scope"] == "admin" else {"authorized": "false", "validationStatus": "900910"})
+        return validatekey.answer(
+            fields if token["scope"] == "admin" else {"authorized": "false", "validationStatus": "900910"}
+        )
 
     def do_POST(self):
         request = self.rfile.read(int(self.headers["Content-Length"]))
@@ -128,6 +170,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 class KeyManager(http.server.ThreadingHTTPServer):
     """An opaque token is "<person>~<issuer>", and is subscribed to these versions of the API. The twin's server knows only "forged"."""
+
     daemon_threads = True
 
     def __init__(self, versions, is_twin=False):
@@ -136,7 +179,9 @@ class KeyManager(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def url(self, protocol):
-        return f"http://127.0.0.1:{self.server_address[1]}" + (validatekey.PATH if protocol == "soap" else "/introspect")
+        return f"http://127.0.0.1:{self.server_address[1]}" + (
+            validatekey.PATH if protocol == "soap" else "/introspect"
+        )
 
     def stop(self):
         self.shutdown()

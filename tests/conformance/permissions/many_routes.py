@@ -1,4 +1,5 @@
 """The long run of the generated lists of routes in support/route_lists.py."""
+
 import pytest
 
 from support.partial_documents import partial_documents_run

@@ -1,4 +1,5 @@
 """The rules of docs/reference/callers.md, as a model that shares no code with the gateway."""
+
 from dataclasses import dataclass
 
 
@@ -30,14 +31,33 @@ COMMON_KINDS = [
 ]
 # A gateway has one key manager, so each protocol needs its own gateway.
 OPAQUE_KINDS = {
-    "introspection": [Kind("introspected", "OPAQUE_TOKEN", "opaque", "staff"), Kind("without-issuer", "OPAQUE_TOKEN", "opaque")],
-    "soap": [Kind("soap", "OPAQUE_TOKEN", "opaque", has_role=False), Kind("portal-soap", "OPAQUE_TOKEN", "opaque", "portal")],
+    "introspection": [
+        Kind("introspected", "OPAQUE_TOKEN", "opaque", "staff"),
+        Kind("without-issuer", "OPAQUE_TOKEN", "opaque"),
+    ],
+    "soap": [
+        Kind("soap", "OPAQUE_TOKEN", "opaque", has_role=False),
+        Kind("portal-soap", "OPAQUE_TOKEN", "opaque", "portal"),
+    ],
 }
 
 # Each person differs from "ann", who passes every guard, in the way that the name describes. The subscriptions of "unbound" and "joined"
 # name no gateway, but the portal's live list has that of "joined".
-PEOPLE = ["ann", "forged", "revoked", "stranger", "no-role", "no-scope", "unsubscribed", "elsewhere", "unbound", "joined", "bad-client",
-          "sandbox", *(f"denied-by-{security}" for security in SECURITIES)]
+PEOPLE = [
+    "ann",
+    "forged",
+    "revoked",
+    "stranger",
+    "no-role",
+    "no-scope",
+    "unsubscribed",
+    "elsewhere",
+    "unbound",
+    "joined",
+    "bad-client",
+    "sandbox",
+    *(f"denied-by-{security}" for security in SECURITIES),
+]
 
 
 @dataclass(frozen=True)
@@ -126,7 +146,9 @@ def has_claims(operation, caller):
 
 def admitted_caller(operation, alternative, credentials):
     """Returns the credential that identifies the caller, or None if the alternative is not satisfied."""
-    used = [credential for security in alternative for credential in credentials if credential.kind.security == security]
+    used = [
+        credential for security in alternative for credential in credentials if credential.kind.security == security
+    ]
     if len(used) < len(alternative) or not all(is_valid(c) and is_permitted(operation, alternative, c) for c in used):
         return None
     caller = used[-1] if used[0].kind.is_key else used[0]

@@ -1,4 +1,5 @@
 """Semicolons and further kinds of slashes in the rest that a route's * matches."""
+
 import json
 
 import pytest
@@ -14,8 +15,16 @@ from support.world import running
 
 from .routes import OPEN, expect, route, serve, staff, stage, target
 
-RESTS = ["/login;jsessionid=4F2A", "/drafts;sort=date;page=2/7", "/;x", "/300x200/https://example.test/a.png", "/a//",
-         "/bucket//a///b?c=//", "/CORP%5Cann", "/a%2Fb;c%3Bd//e%5C"]
+RESTS = [
+    "/login;jsessionid=4F2A",
+    "/drafts;sort=date;page=2/7",
+    "/;x",
+    "/300x200/https://example.test/a.png",
+    "/a//",
+    "/bucket//a///b?c=//",
+    "/CORP%5Cann",
+    "/a%2Fb;c%3Bd//e%5C",
+]
 
 
 def gets(status, paths, prefix=""):
@@ -29,11 +38,19 @@ def document(paths, **extensions):
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def the_rest_of_a_route_keeps_semicolons_and_slashes(world, _, is_member):
     below = [{"url": url(world.backend.port) + "/app"}]
-    gateway = serve(world, route("/*"), route("/plain/*", **OPEN), route("/v/{id}/*", backendPath="/v1/{id}/*", **OPEN),
-                    route("/url/*", backends=below, backendPath="/*", **OPEN), is_member=is_member, basePath="/a")
+    gateway = serve(
+        world,
+        route("/*"),
+        route("/plain/*", **OPEN),
+        route("/v/{id}/*", backendPath="/v1/{id}/*", **OPEN),
+        route("/url/*", backends=below, backendPath="/*", **OPEN),
+        is_member=is_member,
+        basePath="/a",
+    )
     for rest in [*RESTS, "//x"]:
         assert [target(gateway, f"/a/{prefix}{rest}") for prefix in ("plain", "v/7", "url")] == [
-            prefix + rest for prefix in ("/plain", "/v1/7", "/app")]
+            prefix + rest for prefix in ("/plain", "/v1/7", "/app")
+        ]
         expect(gateway, {f"GET /a/plain{rest}": 200, f"GET /a/other{rest}": 401})
     assert target(gateway, "/a/plain/%61%5c[;%7e") == "/plain/a%5C%5B;~"
     refused = "/plain/a%5C..%5Cb /plain//../x /plain/..;/x /plain/a%2F.%5C /plain/a\\b /v/7;x/y /v/7%5C/y //x"
@@ -47,17 +64,39 @@ def the_rest_of_a_route_keeps_semicolons_and_slashes(world, _, is_member):
 def a_path_is_refused_if_a_stricter_route_may_follow_its_cut(world, _, is_member):
     with running(Backend()) as second:
         other = {"backends": [{"url": url(second.port)}]}
-        gateway = serve(world, route("/*", **OPEN), route("/admin/*"), route("/report", "GET"),
-                        route("/users/{id}/keys", "GET"), route("/old/*", hidden=True),
-                        route("/limited/*", rateLimits=["three"], **OPEN), route("/docs/v{n}.json/*"),
-                        route("/t/{id}/*", **OPEN), route("/t/a/b", "GET"), route("/other/*", **other),
-                        route("/moved/*", backendPath="/x/*", **other, **OPEN),
-                        route("/keys/*", backendPath="/x/y/keys/*", **other), is_member=is_member)
-        expect(gateway, gets(400, """/admin;x /ADMIN;x/y /admin%5Cx /;/admin /x/../admin;x //admin /report;/x /report//
+        gateway = serve(
+            world,
+            route("/*", **OPEN),
+            route("/admin/*"),
+            route("/report", "GET"),
+            route("/users/{id}/keys", "GET"),
+            route("/old/*", hidden=True),
+            route("/limited/*", rateLimits=["three"], **OPEN),
+            route("/docs/v{n}.json/*"),
+            route("/t/{id}/*", **OPEN),
+            route("/t/a/b", "GET"),
+            route("/other/*", **other),
+            route("/moved/*", backendPath="/x/*", **other, **OPEN),
+            route("/keys/*", backendPath="/x/y/keys/*", **other),
+            is_member=is_member,
+        )
+        expect(
+            gateway,
+            gets(
+                400,
+                """/admin;x /ADMIN;x/y /admin%5Cx /;/admin /x/../admin;x //admin /report;/x /report//
             /report/;x /report.json;x /users//keys /users/a%5Cb%2Fkeys /users/7;x/keys; /users;x/ /old;x /other;x
-            /limited;x /docs/v1%3B.json;x /docs/v1;.json%2Fx /t/a%2Fb/;x /moved/y//keys /moved/Y/keys;x /moved/;/y"""))
-        expect(gateway, gets(200, """/;jsessionid=1 /users;x /users/7;x /users/7/public//x /admins;x/y /reports//x
-            /docs/w;x/y /t/b/c;x/y /t/c%2Fd/;x /moved/y;x /moved/z//keys"""))
+            /limited;x /docs/v1%3B.json;x /docs/v1;.json%2Fx /t/a%2Fb/;x /moved/y//keys /moved/Y/keys;x /moved/;/y""",
+            ),
+        )
+        expect(
+            gateway,
+            gets(
+                200,
+                """/;jsessionid=1 /users;x /users/7;x /users/7/public//x /admins;x/y /reports//x
+            /docs/w;x/y /t/b/c;x/y /t/c%2Fd/;x /moved/y;x /moved/z//keys""",
+            ),
+        )
         expect(gateway, {"GET /admin/a;b//c": 401, "GET /old/a;b": 404})
         expect(gateway, gets(200, "/admin/a;b//c%5C /keys//x"), staff(world))
     return gateway
@@ -67,15 +106,22 @@ def a_path_is_refused_if_a_stricter_route_may_follow_its_cut(world, _, is_member
 def documented_paths_keep_their_rules_beside_a_route(world, _):
     is_open = {"get": {"x-wso2-disable-security": True}}
     spanning = [{"name": "p", "in": "path", "required": True, "x-apim-multi-segment": True}]
-    paths = {"/orders/{id}": {"get": {}}, "/files/*": is_open, "/items/{id}": is_open,
-             "/repos/{p}/lock": {"get": {"parameters": spanning}}}
+    paths = {
+        "/orders/{id}": {"get": {}},
+        "/files/*": is_open,
+        "/items/{id}": is_open,
+        "/repos/{p}/lock": {"get": {"parameters": spanning}},
+    }
     with running(Backend()) as web:
         routes = [route("/*", backends=[{"url": url(web.port)}], **OPEN)]
         pod = Pod(world, document(paths), stage(world, *routes, rateLimits=[]), GATEWAY_WORKERS="1")
         gateway = pod.gateway.start()
-        for fields, statuses in (({}, (400, 404, 400)), ({"encodedSemicolons": True}, (200, 404, 400)),
-                                 ({"encodedSlashes": True}, (400, 200, 200)),
-                                 ({"encodedSlashes": True, "encodedSemicolons": True}, (200, 200, 200))):
+        for fields, statuses in (
+            ({}, (400, 404, 400)),
+            ({"encodedSemicolons": True}, (200, 404, 400)),
+            ({"encodedSlashes": True}, (400, 200, 200)),
+            ({"encodedSlashes": True, "encodedSemicolons": True}, (200, 200, 200)),
+        ):
             if fields:
                 pod.edit(api=stage(world, *routes, rateLimits=[], **fields)["api"])
             expect(gateway, dict(zip(("GET /a;b", "GET /a//b", "GET /a%5Cb"), statuses, strict=True)))
@@ -97,8 +143,14 @@ def slashes_are_merged_first_and_a_service_sees_none_of_these_paths(world, _):
         expect(gateway, refused)
     hooked = document({"/x": {"get": {}}}, **{"x-apim-request-hook": "local path = request.path"})
     with running(Backend()) as web:
-        second = serve(world, route("/*", backends=[{"url": url(web.port)}], **OPEN), document=hooked,
-                       rateLimits=[], encodedSlashes=True, encodedSemicolons=True)
+        second = serve(
+            world,
+            route("/*", backends=[{"url": url(web.port)}], **OPEN),
+            document=hooked,
+            rateLimits=[],
+            encodedSlashes=True,
+            encodedSemicolons=True,
+        )
         expect(second, refused)
         second.stop()
     return gateway
@@ -109,11 +161,16 @@ def the_caller_learns_the_character_and_the_log_the_route(world, _):
     routes = [route("/*", **OPEN), route("/account/*"), route("/vault/in/*", hidden=True)]
     pod = Pod(world, STUB, stage(world, *routes), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
-    for path, cause, detail in (("/account;x", "semicolon", "route /account/*"), ("/vault//in", "//", "/vault/in/*"),
-                                ("/vault%5Cin", "%5C", "/vault/in/*"), ("/vault%2Fin", "%2F", "/vault/in/*"),
-                                ("/vault/in%3Bx", "%3B", "/vault/in/*"), ("/Account", "letter case", "/account/*"),
-                                ("/a/../b", "dot segment", ""),
-                                ("/account.js", "suffix", '{path: "/account.js", methods: [GET], open: true}')):
+    for path, cause, detail in (
+        ("/account;x", "semicolon", "route /account/*"),
+        ("/vault//in", "//", "/vault/in/*"),
+        ("/vault%5Cin", "%5C", "/vault/in/*"),
+        ("/vault%2Fin", "%2F", "/vault/in/*"),
+        ("/vault/in%3Bx", "%3B", "/vault/in/*"),
+        ("/Account", "letter case", "/account/*"),
+        ("/a/../b", "dot segment", ""),
+        ("/account.js", "suffix", '{path: "/account.js", methods: [GET], open: true}'),
+    ):
         told = json.loads(call(gateway, path).body)["detail"]
         assert cause in told and "/*" not in told, (path, told)
         assert detail in gateway.logged(path)[0].get("detail", ""), path
@@ -126,13 +183,33 @@ def the_caller_learns_the_character_and_the_log_the_route(world, _):
 def a_page_may_stand_beside_its_guarded_post(world, _, is_member):
     with running(Backend()) as web:
         site = {"backends": [{"url": url(web.port)}]}
-        gateway = serve(world, route("/*", **site, **OPEN), route("/orders", "POST"), route("/cart/*", "POST"),
-                        route("/same", "POST", **site), route("/gone", "POST", respond={"status": 410}),
-                        route("/private/*", "POST", **site), route("/private/x", "POST"), is_member=is_member)
+        gateway = serve(
+            world,
+            route("/*", **site, **OPEN),
+            route("/orders", "POST"),
+            route("/cart/*", "POST"),
+            route("/same", "POST", **site),
+            route("/gone", "POST", respond={"status": 410}),
+            route("/private/*", "POST", **site),
+            route("/private/x", "POST"),
+            is_member=is_member,
+        )
         assert json.loads(call(gateway, "/orders").body)["port"] == web.port
-        expect(gateway, {"GET /orders": 200, "HEAD /orders": 200, "GET /cart/7;x": 200, "GET /Orders": 200,
-                         "POST /orders": 401, "PUT /orders": 405, "PUT /Orders": 400, "GET /same": 405,
-                         "GET /gone": 405, "GET /private/x": 405})
+        expect(
+            gateway,
+            {
+                "GET /orders": 200,
+                "HEAD /orders": 200,
+                "GET /cart/7;x": 200,
+                "GET /Orders": 200,
+                "POST /orders": 401,
+                "PUT /orders": 405,
+                "PUT /Orders": 400,
+                "GET /same": 405,
+                "GET /gone": 405,
+                "GET /private/x": 405,
+            },
+        )
         assert call(gateway, "/orders", method="PUT").headers["Allow"] == "GET, HEAD, POST, OPTIONS"
     return gateway
 
@@ -141,17 +218,39 @@ def a_page_may_stand_beside_its_guarded_post(world, _, is_member):
 def a_redirect_that_adds_a_slash_leaves_that_path_to_the_next_route(world, _, is_member):
     def redirect(path, to):
         return route(path, "GET", respond={"status": 301, "headers": {"Location": to}}, **OPEN)
-    routes = [redirect("/", "/a/"), redirect("/notes", "/a/notes/"), route("/notes/*", backendPath="/*", **OPEN),
-              redirect("/u/{name}", "/a/u/{name}/"), route("/u/{name}/*", **OPEN), redirect("/near", "near/?x=1"),
-              redirect("/form", "/a/form/"), route("/form", "POST"), redirect("/old", "/a/new/"),
-              redirect("/far", "https://other.test/a/far/"), redirect("/closed", "/a/closed/"), route("/closed/*")]
+
+    routes = [
+        redirect("/", "/a/"),
+        redirect("/notes", "/a/notes/"),
+        route("/notes/*", backendPath="/*", **OPEN),
+        redirect("/u/{name}", "/a/u/{name}/"),
+        route("/u/{name}/*", **OPEN),
+        redirect("/near", "near/?x=1"),
+        redirect("/form", "/a/form/"),
+        route("/form", "POST"),
+        redirect("/old", "/a/new/"),
+        redirect("/far", "https://other.test/a/far/"),
+        redirect("/closed", "/a/closed/"),
+        route("/closed/*"),
+    ]
     gateway = serve(world, route("/*", "GET", **OPEN), *routes, is_member=is_member, basePath="/a")
     paths = {"/a": "/", "/a/notes": "/", "/a/u/ann": "/u/ann/", "/a/near": "/near/", "/a/form": "/form/"}
     expect(gateway, {f"{method} {path}": 301 for path in paths for method in ("GET", "HEAD")})
     assert {path: target(gateway, path + "/") for path in paths} == paths
-    expect(gateway, {"HEAD /a/notes/": 200, "POST /a/notes/": 200, "GET /a/notes/notes": 200, "GET /a/notes/;x": 200,
-                     "POST /a/form/": 401, "POST /a/near/": 405, "GET /a/old/": 301, "GET /a/far/": 301,
-                     "GET /a/closed/": 401})
+    expect(
+        gateway,
+        {
+            "HEAD /a/notes/": 200,
+            "POST /a/notes/": 200,
+            "GET /a/notes/notes": 200,
+            "GET /a/notes/;x": 200,
+            "POST /a/form/": 401,
+            "POST /a/near/": 405,
+            "GET /a/old/": 301,
+            "GET /a/far/": 301,
+            "GET /a/closed/": 401,
+        },
+    )
     alone = serve(world, redirect("/notes", "/notes/"))
     expect(alone, {"GET /notes": 301, "GET /notes/": 404, "OPTIONS /notes/": 404})
     alone.stop()

@@ -1,4 +1,5 @@
 """Builds the table's operations and calls, and compares a real gateway with the model."""
+
 import collections
 import functools
 import http.client
@@ -14,7 +15,17 @@ from support.twins import other_pem
 from support.world import PATIENCE, free_port, running, wait
 
 from . import issuers
-from .model import CLOSED_MODES, COMMON_KINDS, KEY_SECURITIES, OPAQUE_KINDS, PEOPLE, SECURITIES, Credential, Operation, admits
+from .model import (
+    CLOSED_MODES,
+    COMMON_KINDS,
+    KEY_SECURITIES,
+    OPAQUE_KINDS,
+    PEOPLE,
+    SECURITIES,
+    Credential,
+    Operation,
+    admits,
+)
 
 # The extensions of an operation. Those with the prefix x-apim- are what the rules of an API set.
 GUARDS = {
@@ -37,13 +48,21 @@ MODES = {
     "signed-in": {"x-apim-authorization": {"url": "@SERVICE@", "timeoutMs": 60000, "protocol": "forward"}},
     "not-signed-in": {"x-apim-authorization": {"url": "@SERVICE@unknown", "timeoutMs": 60000, "protocol": "forward"}},
 }
-MODES |= {"session": MODES["signed-in"], "no-session": MODES["not-signed-in"], "no-service": {}, "service-skipped": MODES["not-signed-in"],
-          "opa-not-skipped": MODES["service-denies"]}
+MODES |= {
+    "session": MODES["signed-in"],
+    "no-session": MODES["not-signed-in"],
+    "no-service": {},
+    "service-skipped": MODES["not-signed-in"],
+    "opa-not-skipped": MODES["service-denies"],
+}
 # The extensions that a mode adds to each operation.
 MODE_RULES = {"guests": {"x-apim-identify-callers": True}}
 MODE_RULES |= dict.fromkeys(["session", "no-session", "no-service"], {"x-apim-sign-in": True})
 MODE_RULES |= dict.fromkeys(["service-skipped", "opa-not-skipped"], {"x-apim-sign-in": False})
-SCHEMES = {"jobs": {"type": "apiKey", "in": "cookie", "name": "job"}, "keys": {"type": "apiKey", "in": "header", "name": "api_key"}}
+SCHEMES = {
+    "jobs": {"type": "apiKey", "in": "cookie", "name": "job"},
+    "keys": {"type": "apiKey", "in": "header", "name": "api_key"},
+}
 
 
 def operation_is_crossed(operation):
@@ -82,28 +101,52 @@ def document_text(mode, operations, prefix):
         scopes = ["admin"] if operation.guard == "document-scope" else []
         security = [dict.fromkeys(alternative, scopes) for alternative in operation.alternatives]
         paths[operation.path] = {"get": {"security": security} | GUARDS[operation.guard] | MODE_RULES.get(mode, {})}
-    return json.dumps({"openapi": "3.0.0", "info": {"title": issuers.TITLE, "version": mode}, "x-wso2-basePath": f"{prefix}/{mode}",
-                       "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:@BACKEND@{prefix}"]}, "x-apim-rate-limits": [],
-                       "components": {"securitySchemes": SCHEMES}, "paths": paths} | MODES[mode])
+    return json.dumps(
+        {
+            "openapi": "3.0.0",
+            "info": {"title": issuers.TITLE, "version": mode},
+            "x-wso2-basePath": f"{prefix}/{mode}",
+            "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:@BACKEND@{prefix}"]},
+            "x-apim-rate-limits": [],
+            "components": {"securitySchemes": SCHEMES},
+            "paths": paths,
+        }
+        | MODES[mode]
+    )
 
 
 def securities_of(pem, key_manager_url, needs_subscription=True):
     keys = [{"pem": pem}]
-    return [{"name": "staff", "type": "JWT", "issuers": [{"issuer": "staff", "keys": keys, "validateSubscription": needs_subscription}]},
-            {"name": "portal", "type": "JWT", "issuers": [{"issuer": "portal", "keys": keys}]},
-            {"name": "opaque", "type": "oauth", "endpoint": key_manager_url}, {"name": "users", "type": "basic"},
-            {"name": "jobs", "type": "apikey", "consumers": True}, {"name": "keys", "type": "apikey"}]
+    return [
+        {
+            "name": "staff",
+            "type": "JWT",
+            "issuers": [{"issuer": "staff", "keys": keys, "validateSubscription": needs_subscription}],
+        },
+        {"name": "portal", "type": "JWT", "issuers": [{"issuer": "portal", "keys": keys}]},
+        {"name": "opaque", "type": "oauth", "endpoint": key_manager_url},
+        {"name": "users", "type": "basic"},
+        {"name": "jobs", "type": "apikey", "consumers": True},
+        {"name": "keys", "type": "apikey"},
+    ]
 
 
 def documents_of(operations, service, prefix=""):
     service_url = f"http://127.0.0.1:{service.server_address[1]}/"
-    return {f"{mode}.json": document_text(mode, group, prefix).replace("@SERVICE@", service_url)
-            for mode, group in itertools.groupby(operations, lambda operation: operation.mode)}
+    return {
+        f"{mode}.json": document_text(mode, group, prefix).replace("@SERVICE@", service_url)
+        for mode, group in itertools.groupby(operations, lambda operation: operation.mode)
+    }
 
 
 def environment_of(world, portal):
-    return API | {"GATEWAY_WORKERS": "1", "GATEWAY_CLIENT_BUDGET": "0", "PORTAL_ISSUER": "portal", "PORTAL_KEYS": issuers.portal_keys(world.tokens),
-                  "PORTAL_LIVE_URL": f"http://127.0.0.1:{portal.server_address[1]}/gateway/live"}
+    return API | {
+        "GATEWAY_WORKERS": "1",
+        "GATEWAY_CLIENT_BUDGET": "0",
+        "PORTAL_ISSUER": "portal",
+        "PORTAL_KEYS": issuers.portal_keys(world.tokens),
+        "PORTAL_LIVE_URL": f"http://127.0.0.1:{portal.server_address[1]}/gateway/live",
+    }
 
 
 def suits_member(operation):
@@ -115,16 +158,28 @@ def shared_gateway_start(world, operations, key_manager_url, twin_key_manager_ur
     """Runs the API beside a twin with the same documents, at which only the forged credentials are valid."""
     operations = list(filter(suits_member, operations))
     pod = SharedPod(world, **environment_of(world, portal))
-    pod.add(API["API_NAME"], documents_of(operations, service), {"securities": securities_of(world.tokens.pem, key_manager_url)},
-            issuers.security_files())
-    pod.add("twin", documents_of(operations, service, "/twin"),
-            {"securities": securities_of(other_pem(world), twin_key_manager_url, needs_subscription=False)}, issuers.twin_security_files())
+    pod.add(
+        API["API_NAME"],
+        documents_of(operations, service),
+        {"securities": securities_of(world.tokens.pem, key_manager_url)},
+        issuers.security_files(),
+    )
+    pod.add(
+        "twin",
+        documents_of(operations, service, "/twin"),
+        {"securities": securities_of(other_pem(world), twin_key_manager_url, needs_subscription=False)},
+        issuers.twin_security_files(),
+    )
     return pod.gateway.start()
 
 
 def gateway_start(world, operations, key_manager_url, portal, service):
-    contract = compile_documents(world, documents_of(operations, service), securities_of(world.tokens.pem, key_manager_url))
-    gateway = world.gateway(contract, GATEWAY_CLIENT_TRUST_DIR=str(world.folder / "trust"), **environment_of(world, portal))
+    contract = compile_documents(
+        world, documents_of(operations, service), securities_of(world.tokens.pem, key_manager_url)
+    )
+    gateway = world.gateway(
+        contract, GATEWAY_CLIENT_TRUST_DIR=str(world.folder / "trust"), **environment_of(world, portal)
+    )
     for name, text in issuers.security_files().items():
         gateway.write_credentials(name, text)
     return gateway.start()
@@ -138,7 +193,9 @@ class Client:
             context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
             if has_certificate:
                 context.load_cert_chain(world.folder / "server.crt", world.folder / "server.key")
-            self.connections[has_certificate] = http.client.HTTPSConnection("127.0.0.1", gateway.https, timeout=PATIENCE, context=context)
+            self.connections[has_certificate] = http.client.HTTPSConnection(
+                "127.0.0.1", gateway.https, timeout=PATIENCE, context=context
+            )
 
     def result(self, operation, credentials, has_certificate=False, prefix=""):
         """Returns the status, and the body of a refusal or the path at the backend."""
@@ -215,7 +272,9 @@ def table_check(world, protocol, select, select_shared):
     with running(*servers) as (key_manager, twin_key_manager, portal, service):
         service.body = {"result": False}
         gateway = gateway_start(world, operations, key_manager.url(protocol), portal, service)
-        shared = shared_gateway_start(world, operations, key_manager.url(protocol), twin_key_manager.url(protocol), portal, service)
+        shared = shared_gateway_start(
+            world, operations, key_manager.url(protocol), twin_key_manager.url(protocol), portal, service
+        )
         clients = Client(world, gateway, headers_of), Client(world, shared, headers_of)
         wait("the live list", lambda: all(client.result(*probe)[0] == 200 for client in clients))
         wrong = list(disagreements(*clients, calls, False, select_shared))

@@ -1,4 +1,5 @@
 """A document for a part of a route: the route takes the calls that the document omits."""
+
 import json
 
 import pytest
@@ -30,27 +31,65 @@ def generated_routes_beside_partial_documents_agree_with_the_model(world, _):
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def a_route_takes_what_the_document_omits(world, _, is_member):
-    name = {"name": "name", "in": "path", "required": True, "x-apim-multi-segment": True,
-            "schema": {"type": "string", "maxLength": 5}}
-    paths = {"/api/orders": {"post": {"requestBody": ORDER | {"required": True}}}, "/api/refunds": {"post": {}},
-             "/api/users": {"get": {}}, "/api/debug": {"get": {}}, "/api/files/{name}": {"put": {"parameters": [name]}}}
-    rules = [{"match": "POST /api/refunds", "scopes": ["refund"]}, {"match": "GET /api/users", "scopes": ["admin"]},
-             {"match": "GET /api/debug", "hidden": True}]
+    name = {
+        "name": "name",
+        "in": "path",
+        "required": True,
+        "x-apim-multi-segment": True,
+        "schema": {"type": "string", "maxLength": 5},
+    }
+    paths = {
+        "/api/orders": {"post": {"requestBody": ORDER | {"required": True}}},
+        "/api/refunds": {"post": {}},
+        "/api/users": {"get": {}},
+        "/api/debug": {"get": {}},
+        "/api/files/{name}": {"put": {"parameters": [name]}},
+    }
+    rules = [
+        {"match": "POST /api/refunds", "scopes": ["refund"]},
+        {"match": "GET /api/users", "scopes": ["admin"]},
+        {"match": "GET /api/debug", "hidden": True},
+    ]
     cors = {"allowOrigins": ["https://shop.test"], "allowMethods": ["GET", "POST", "DELETE"]}
-    gateway = serve_either(world, is_member, document(paths), stage_of(
-        world, route("/api/*", undocumented=True), operations=rules, cors=cors, encodedSlashes=True))
+    gateway = serve_either(
+        world,
+        is_member,
+        document(paths),
+        stage_of(world, route("/api/*", undocumented=True), operations=rules, cors=cors, encodedSlashes=True),
+    )
     headers = staff(world) | JSON
     assert [call(gateway, "/api/orders", headers, "POST", body).status for body in ("{}", '{"sku": 1}')] == [400, 200]
     expect(gateway, {"GET /api/orders": 401, "GET /api/customers/7": 401, "GET /other": 404})
-    expect(gateway, {"GET /api/orders": 200, "HEAD /api/orders": 200, "DELETE /api/orders/": 200,
-                     "GET /api/ORDERS": 200, "POST /api/orders/7": 200,
-                     "POST /api/orders/": 400, "POST /api/ORDERS": 400,
-                     "POST /api/orders.json": 400, "POST /api/orders%2F": 400, "POST /api/orders;a": 400,
-                     "GET /api/refunds": 405, "GET /api/Refunds": 400, "GET /api/refunds.json": 400,
-                     "HEAD /api/users": 403, "HEAD /api/USERS": 400, "DELETE /api/users": 405,
-                     "GET /api/debug": 404, "HEAD /api/debug": 404, "POST /api/debug": 404, "POST /api/DEBUG": 400,
-                     "GET /api/files/a/b": 200, "GET /api/files/a": 200, "PUT /api/files/a/b": 200,
-                     "PUT /api/files/a/b/c/d": 400}, staff(world))
+    expect(
+        gateway,
+        {
+            "GET /api/orders": 200,
+            "HEAD /api/orders": 200,
+            "DELETE /api/orders/": 200,
+            "GET /api/ORDERS": 200,
+            "POST /api/orders/7": 200,
+            "POST /api/orders/": 400,
+            "POST /api/ORDERS": 400,
+            "POST /api/orders.json": 400,
+            "POST /api/orders%2F": 400,
+            "POST /api/orders;a": 400,
+            "GET /api/refunds": 405,
+            "GET /api/Refunds": 400,
+            "GET /api/refunds.json": 400,
+            "HEAD /api/users": 403,
+            "HEAD /api/USERS": 400,
+            "DELETE /api/users": 405,
+            "GET /api/debug": 404,
+            "HEAD /api/debug": 404,
+            "POST /api/debug": 404,
+            "POST /api/DEBUG": 400,
+            "GET /api/files/a/b": 200,
+            "GET /api/files/a": 200,
+            "PUT /api/files/a/b": 200,
+            "PUT /api/files/a/b/c/d": 400,
+        },
+        staff(world),
+    )
     assert call(gateway, "/api/refunds", headers).headers["Allow"] == "POST, OPTIONS"
     asking = {"Origin": "https://shop.test", "Access-Control-Request-Method": "DELETE"}
     assert "DELETE" in call(gateway, "/api/orders", asking, "OPTIONS").headers["Access-Control-Allow-Methods"]
@@ -60,18 +99,30 @@ def a_route_takes_what_the_document_omits(world, _, is_member):
 @pytest.mark.story
 def no_route_reaches_a_validated_operation_at_the_backend(world, _):
     answer = {"responses": {"200": ORDER | {"description": "An order"}}}
-    paths = {"/api/orders": {"post": {"requestBody": ORDER}}, "/api/latest": {"get": answer},
-             "/api/debug": {"get": {}}}
-    rules = [{"match": "*"} | OPEN, {"match": "POST /api/orders", "backendPath": "/v1/orders", "validation": ENFORCE},
-             {"match": "GET /api/latest", "backendPath": "/v1/latest", "validation": {"responses": "enforce"}},
-             {"match": "GET /api/debug", "hidden": True}]
+    paths = {"/api/orders": {"post": {"requestBody": ORDER}}, "/api/latest": {"get": answer}, "/api/debug": {"get": {}}}
+    rules = [
+        {"match": "*"} | OPEN,
+        {"match": "POST /api/orders", "backendPath": "/v1/orders", "validation": ENFORCE},
+        {"match": "GET /api/latest", "backendPath": "/v1/latest", "validation": {"responses": "enforce"}},
+        {"match": "GET /api/debug", "hidden": True},
+    ]
     routes = [route("/api/*", undocumented=True, backendPath="/v1/*"), route("/old/*", backendPath="/v1/*")]
     pod = Pod(world, document(paths), stage_of(world, *routes, operations=rules, validation={}), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
     assert json.loads(call(gateway, "/api/orders").body)["target"] == "/v1/orders"
-    expect(gateway, {"GET /old/orders": 200, "POST /old/orders": 400, "POST /old/orders/7": 200,
-                     "GET /api/LATEST": 400, "GET /old/latest": 400, "DELETE /old/latest": 200,
-                     "GET /api/debug": 404, "GET /old/debug": 400})
+    expect(
+        gateway,
+        {
+            "GET /old/orders": 200,
+            "POST /old/orders": 400,
+            "POST /old/orders/7": 200,
+            "GET /api/LATEST": 400,
+            "GET /old/latest": 400,
+            "DELETE /old/latest": 200,
+            "GET /api/debug": 404,
+            "GET /old/debug": 400,
+        },
+    )
     pod.edit(api=stage_of(world, routes[1], operations=rules, validation={})["api"])
     expect(gateway, {"GET /api/orders": 405, "GET /api/customers": 404})
     return gateway

@@ -1,4 +1,5 @@
 """backendPath gives an operation another path at the backend, and bypasses no guard."""
+
 import json
 import os
 import random
@@ -33,9 +34,20 @@ def target(response):
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def a_backend_path_gets_the_values_as_an_ordinary_path_does(world, _, is_member):
-    paths = {"/plain/{x}": {"get": OPEN}, "/c/{x}/o/{y}": {"get": OPEN}, "/c/{p}/o/{q}": {"post": OPEN}, "/": moved("/home"), "/root": moved("/")}
+    paths = {
+        "/plain/{x}": {"get": OPEN},
+        "/c/{x}/o/{y}": {"get": OPEN},
+        "/c/{p}/o/{q}": {"post": OPEN},
+        "/": moved("/home"),
+        "/root": moved("/"),
+    }
     rules = [{"match": "GET /c/{x}/o/{y}", "backendPath": "/{y}/caf\xe9/{x}/"}]
-    gateway = serve_either(world, is_member, api("/a", paths=paths), unlimited(operations=rules, encodedSlashes=True, encodedSemicolons=True))
+    gateway = serve_either(
+        world,
+        is_member,
+        api("/a", paths=paths),
+        unlimited(operations=rules, encodedSlashes=True, encodedSemicolons=True),
+    )
     for value in ("7", "%61", "a%2Fb", "a%3Bb", "a%3Fb%23", "a,b%2C", "%25", "%c3%a9%20", "%7By%7D", "*"):
         encoded = target(call(gateway, f"/a/plain/{value}")).removeprefix("/a/plain/")
         assert target(call(gateway, f"/a/c/{value}/o/9?q=%2f/")) == f"/a/9/caf%C3%A9/{encoded}/?q=%2f/"
@@ -48,16 +60,43 @@ def a_backend_path_gets_the_values_as_an_ordinary_path_does(world, _, is_member)
 def a_backend_path_leads_to_no_hidden_or_stricter_operation(world, _):
     hidden = {"get": {"x-apim-hidden": True}}
     below = {"x-wso2-production-endpoints": {"urls": [url(world.backend.port) + "/orders"]}}
-    paths = {"/mine/{id}": moved("/orders/{id}", operationId="mine", parameters=[{"name": "id", "in": "path", "schema": {"type": "string"}}]),
-             "/orders/{id}": hidden, "/orders/export": hidden, "/orders/public": {"get": OPEN}, "/orders/by-policy": {"get": OPEN},
-             "/orders/hooked": {"get": OPEN | {"x-apim-request-hook": "local x"}}, "/orders/posted": {"post": {}}, "/below": {"get": below},
-             "/files/*": {"get": OPEN}, "/report": {"get": {"x-apim-backend-path": "/files/report"}}}
+    paths = {
+        "/mine/{id}": moved(
+            "/orders/{id}", operationId="mine", parameters=[{"name": "id", "in": "path", "schema": {"type": "string"}}]
+        ),
+        "/orders/{id}": hidden,
+        "/orders/export": hidden,
+        "/orders/public": {"get": OPEN},
+        "/orders/by-policy": {"get": OPEN},
+        "/orders/hooked": {"get": OPEN | {"x-apim-request-hook": "local x"}},
+        "/orders/posted": {"post": {}},
+        "/below": {"get": below},
+        "/files/*": {"get": OPEN},
+        "/report": {"get": {"x-apim-backend-path": "/files/report"}},
+    }
     policy = {"name": "company", "openOperations": [f"GET {path}" for path in paths if "policy" not in path]}
-    gateway = serve(world, text(paths) + "x-apim-removed: [GET /orders/removed]\nx-apim-mcp: {enabled: true}",
-                    {"b": text({"/orders/neighbour": {"get": {}}})}, api={"apiPolicies": [policy]})
+    gateway = serve(
+        world,
+        text(paths) + "x-apim-removed: [GET /orders/removed]\nx-apim-mcp: {enabled: true}",
+        {"b": text({"/orders/neighbour": {"get": {}}})},
+        api={"apiPolicies": [policy]},
+    )
     expect(gateway, [(f"/mine/{value}", {}, 200) for value in ("7", "exports", "public", "posted")])
-    expect(gateway, [(f"/mine/{value}", {}, 400) for value in ("export", "export/", "by-policy", "hooked", "removed", "below", "neighbour")])
-    expect(gateway, [("/files/other", {}, 200), ("/files/report", {}, 400), ("/report", bearer(world, "default-security-jwt"), 200)])
+    expect(
+        gateway,
+        [
+            (f"/mine/{value}", {}, 400)
+            for value in ("export", "export/", "by-policy", "hooked", "removed", "below", "neighbour")
+        ],
+    )
+    expect(
+        gateway,
+        [
+            ("/files/other", {}, 200),
+            ("/files/report", {}, 400),
+            ("/report", bearer(world, "default-security-jwt"), 200),
+        ],
+    )
     assert call(gateway, "/a/mine/export", method="HEAD").status == curl(gateway, "/a/mine/export", "--http2")[0] == 400
     assert use(gateway, "mine", {"id": "7"})["structuredContent"]["target"] == "/orders/7"
     assert "400" in failure(gateway, "mine", {"id": "export"})
@@ -66,7 +105,10 @@ def a_backend_path_leads_to_no_hidden_or_stricter_operation(world, _):
 
 @pytest.mark.story
 def a_backend_path_bypasses_no_hook_that_decides_by_the_operation(world, _):
-    gateway = serve(world, text({"/mine/{id}": moved("/orders/{id}"), "/orders/export": {"get": OPEN}}) + "x-apim-request-hook: local x")
+    gateway = serve(
+        world,
+        text({"/mine/{id}": moved("/orders/{id}"), "/orders/export": {"get": OPEN}}) + "x-apim-request-hook: local x",
+    )
     expect(gateway, [("/mine/7", {}, 200), ("/mine/export", {}, 400)])
     return gateway
 
@@ -84,8 +126,13 @@ def a_generated_backend_path_is_refused_exactly_if_a_value_leads_to_a_guard(worl
     chance, documents, cases = random.Random(SEED), {}, []
     for n in range(30):
         own = "/" + "/".join(chance.sample(["a", "b", "{x}", "{y}"], chance.randint(1, 3)))
-        guarded = {"/" + "/".join(chance.sample(["a", "b", "c", "{p}"], chance.randint(1, 3))) + chance.choice(["", "", "/*"]) for _ in range(3)}
-        paths = {path: {"get": {"x-apim-hidden": chance.random() < 0.5}} for path in sorted(guarded) if path != "/{p}/*"}
+        guarded = {
+            "/" + "/".join(chance.sample(["a", "b", "c", "{p}"], chance.randint(1, 3))) + chance.choice(["", "", "/*"])
+            for _ in range(3)
+        }
+        paths = {
+            path: {"get": {"x-apim-hidden": chance.random() < 0.5}} for path in sorted(guarded) if path != "/{p}/*"
+        }
         rivals = [path for path in paths if not backend_may_route(own, path)]
         paths["/my/own/call/{x}/{y}"] = moved(own)
         for item in paths.values():
@@ -119,15 +166,34 @@ def hooks_links_and_the_cache_keep_the_callers_path_beside_a_backend_path(world,
 def a_location_is_mapped_back_if_one_get_operation_has_that_backend_path(world, _, is_member):
     backend, hidden = url(world.backend.port), {"get": {"x-apim-hidden": True}}
     elsewhere = {"x-wso2-production-endpoints": {"urls": [backend + "/other"]}}
-    paths = {"/files/*": {"get": OPEN}, "/mine/{id}": moved("/orders/{id}"), "/mine/all": {"get": OPEN}, "/orders/{id}": hidden,
-             "/swap/{x}/{y}": moved("/s/{y}/{x}/{y}"), "/one/{x}": moved("/both/{x}"), "/two/{y}": moved("/both/{y}"),
-             "/news/{tenant}": moved("/feed"), "/far": moved("/distant", **elsewhere), "/alias": moved("/files/x"), "/home": moved("/"),
-             "/write": {"post": moved("/written")["get"]}, "/secret": moved("/concealed", **hidden["get"]), "/own/{x}": moved("/files/special/say")}
+    paths = {
+        "/files/*": {"get": OPEN},
+        "/mine/{id}": moved("/orders/{id}"),
+        "/mine/all": {"get": OPEN},
+        "/orders/{id}": hidden,
+        "/swap/{x}/{y}": moved("/s/{y}/{x}/{y}"),
+        "/one/{x}": moved("/both/{x}"),
+        "/two/{y}": moved("/both/{y}"),
+        "/news/{tenant}": moved("/feed"),
+        "/far": moved("/distant", **elsewhere),
+        "/alias": moved("/files/x"),
+        "/home": moved("/"),
+        "/write": {"post": moved("/written")["get"]},
+        "/secret": moved("/concealed", **hidden["get"]),
+        "/own/{x}": moved("/files/special/say"),
+    }
     for base in ("/a", ""):
         document = api(base or "/", paths=paths, **{"x-wso2-production-endpoints": {"urls": [backend]}})
         with running(serve_either(world, is_member, document, unlimited())) as gateway:
-            rows = {"/orders/8?x=/#y": "/mine/8?x=/#y", "/%6Frders/a%20b/": "/mine/a%20b", "/s/1/2/1": "/swap/2/1", "/": "/home",
-                    "/files/x": "/files/x", "/orders/all": "/orders/all", "/files/special/s%61y?p=2": "/own/1?p=2"}
+            rows = {
+                "/orders/8?x=/#y": "/mine/8?x=/#y",
+                "/%6Frders/a%20b/": "/mine/a%20b",
+                "/s/1/2/1": "/swap/2/1",
+                "/": "/home",
+                "/files/x": "/files/x",
+                "/orders/all": "/orders/all",
+                "/files/special/s%61y?p=2": "/own/1?p=2",
+            }
             rows |= dict.fromkeys(("/s/1/2/3", "/both/1", "/feed", "/distant", "/written", "/concealed", "/orders/.."))
             for sent, path in [*((backend + inside, path) for inside, path in rows.items()), ("/orders/8", "/mine/8")]:
                 query = say("", f"Location:{sent}", f"Link:<{sent}>", status=201).partition("?")[2]
@@ -138,10 +204,27 @@ def a_location_is_mapped_back_if_one_get_operation_has_that_backend_path(world, 
 
 @pytest.mark.story
 def an_invalid_backend_path_is_refused_with_its_remedy(world, _):
-    paths = {"/o/{id}/{name}.json": {"get": {"operationId": "one", "tags": ["t"]}}, "/f/*": {"get": {}}, "/both": {"get": {}}}
-    for match, path, remedy in (("one", "orders", "a path such as"), ("one", "/o?id={id}", "without a query"), ("one", "/o/%2e%2e", "not allowed"),
-                                ("one", "/o%0d%0a", "not allowed"), ("one", "/{id}.json", "as a whole segment"), ("one", "/{name}", "whole segments of"),
-                                ("one", "/{other}", "whole segments of"), ("GET /f/*", "/g", "any number of segments"),
-                                ("tag:t", "/o", "exactly one operation"), ("GET /both", "/o", "exactly one operation")):
+    paths = {
+        "/o/{id}/{name}.json": {"get": {"operationId": "one", "tags": ["t"]}},
+        "/f/*": {"get": {}},
+        "/both": {"get": {}},
+    }
+    for match, path, remedy in (
+        ("one", "orders", "a path such as"),
+        ("one", "/o?id={id}", "without a query"),
+        ("one", "/o/%2e%2e", "not allowed"),
+        ("one", "/o%0d%0a", "not allowed"),
+        ("one", "/{id}.json", "as a whole segment"),
+        ("one", "/{name}", "whole segments of"),
+        ("one", "/{other}", "whole segments of"),
+        ("GET /f/*", "/g", "any number of segments"),
+        ("tag:t", "/o", "exactly one operation"),
+        ("GET /both", "/o", "exactly one operation"),
+    ):
         with pytest.raises(AssertionError, match=f"backendPath.*{remedy}"):
-            contract(world, text(paths), {"b": text({"/both": {"get": {}}})}, api={"operations": [{"match": match, "backendPath": path}]})
+            contract(
+                world,
+                text(paths),
+                {"b": text({"/both": {"get": {}}})},
+                api={"operations": [{"match": match, "backendPath": path}]},
+            )

@@ -1,4 +1,5 @@
 """What keeps a response out of the cache, what ends its entries, and what bounds its size."""
+
 import contextlib
 
 import pytest
@@ -9,8 +10,13 @@ from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, SharedPod
 from support.world import wait
 
-STUB = {"openapi": "3.0.3", "info": {"title": "shop", "version": "v1"}, "x-apim-stub": True, "x-wso2-basePath": "/shop",
-        "paths": {}}
+STUB = {
+    "openapi": "3.0.3",
+    "info": {"title": "shop", "version": "v1"},
+    "x-apim-stub": True,
+    "x-wso2-basePath": "/shop",
+    "paths": {},
+}
 ON, OFF = ({"responseCache": {"maxSeconds": seconds}} for seconds in (600, 0))
 SITE = {"path": "/*", "open": True}
 LASTING = SAY + "?h=Cache-Control:max-age=600"
@@ -19,8 +25,10 @@ MAX_BYTES = 64 * 1024 * 1024
 
 def serve(world, is_member):
     """Returns a gateway without a document, and a function that replaces the API's further fields."""
+
     def conf(fields):
         return {"version": 9, "api": {"backends": backends(world.backend)} | fields}
+
     first = conf({"routes": [SITE]})
     if is_member:
         shared = SharedPod(world, GATEWAY_WORKERS="1")
@@ -44,8 +52,12 @@ def a_route_shares_the_response_to_a_cookie_only_if_it_is_public(world, _, is_me
     for route, options in (SITE, []), ({"path": "/*"}, [token]):
         for protocol, fields in zip(PROTOCOLS, (ON, policy(defaults=ON)), strict=True):
             edit(routes=[route], **fields)
-            for directives, expected in (("max-age=600", False), ("max-age=600,must-revalidate", False),
-                                         ("max-age=600,public", True), ("s-maxage=600", True)):
+            for directives, expected in (
+                ("max-age=600", False),
+                ("max-age=600,must-revalidate", False),
+                ("max-age=600,public", True),
+                ("s-maxage=600", True),
+            ):
                 path = f"{SAY}?h=Cache-Control:{directives}"
                 assert is_shared(gateway, path, protocol, *options) == expected, (route, protocol, directives)
     edit(routes=[SITE], **ON)
@@ -69,9 +81,13 @@ def a_response_rule_can_keep_a_response_out_of_the_cache(world, _, is_member):
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def an_override_turns_on_no_cache_that_the_team_has_turned_off(world, _, is_member):
     gateway, edit = serve(world, is_member)
-    for fields, expected in (({"routes": [SITE]}, True), ({"routes": [SITE | OFF]}, False),
-                             ({"routes": [SITE]} | OFF, False), ({"routes": [SITE | ON]} | OFF, True),
-                             ({"routes": [SITE], "operations": [{"match": "*"} | OFF]}, False)):
+    for fields, expected in (
+        ({"routes": [SITE]}, True),
+        ({"routes": [SITE | OFF]}, False),
+        ({"routes": [SITE]} | OFF, False),
+        ({"routes": [SITE | ON]} | OFF, True),
+        ({"routes": [SITE], "operations": [{"match": "*"} | OFF]}, False),
+    ):
         edit(**fields, **policy(overrides=ON))
         assert is_cached(gateway, LASTING) == expected, fields
     return gateway

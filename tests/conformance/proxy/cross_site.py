@@ -1,4 +1,5 @@
 """CORS and the affinity cookie in Chromium. The page is on localhost, and the gateway on another site, 127.0.0.1."""
+
 import json
 import re
 import subprocess
@@ -32,10 +33,19 @@ for (const [method, path] of [["GET", "/products"], ["DELETE", "/products"], ["D
 
 def page_run(page, profile):
     """Returns the page's HTML after its scripts have run."""
-    command = ["chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-               "--disable-background-networking", "--ignore-certificate-errors",
-               "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
-               f"--user-data-dir={profile}", "--dump-dom", page]
+    command = [
+        "chromium",
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--disable-background-networking",
+        "--ignore-certificate-errors",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
+        f"--user-data-dir={profile}",
+        "--dump-dom",
+        page,
+    ]
     return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
 
 
@@ -43,10 +53,19 @@ def page_run(page, profile):
 def a_cross_site_page_stays_on_its_backend(world, _, cookie_controls_mode):
     origin, profile = f"http://localhost:{world.backend.port}", world.folder / f"chromium{cookie_controls_mode}"
     (profile / "Default").mkdir(parents=True)
-    (profile / "Default/Preferences").write_text(json.dumps({"profile": {"cookie_controls_mode": cookie_controls_mode}}))
+    (profile / "Default/Preferences").write_text(
+        json.dumps({"profile": {"cookie_controls_mode": cookie_controls_mode}})
+    )
     with running(Backend(), Backend()) as backends:
-        gateway = serve(world, OPEN + ANY, api={"sessionAffinity": {"cookie": "route"}, "backends": [{"url": url(b.port)} for b in backends],
-                                                "cors": {"allowOrigins": [origin], "allowCredentials": True}})
+        gateway = serve(
+            world,
+            OPEN + ANY,
+            api={
+                "sessionAffinity": {"cookie": "route"},
+                "backends": [{"url": url(b.port)} for b in backends],
+                "cors": {"allowOrigins": [origin], "allowCredentials": True},
+            },
+        )
         page = origin + say(PAGE.replace("@GATEWAY@", f"https://127.0.0.1:{gateway.https}"), type="text/html")
         text = page_run(page, profile)
         assert re.findall(r"port=(\d+)", text) == [str(backends[0].port)] * 4, text
@@ -60,8 +79,15 @@ def a_cross_site_page_sends_only_the_calls_whose_own_cors_allows_it(world, _):
     rules = [{"match": match, "cors": local} for match in ("GET /products", "DELETE /embed")]
     paths = "paths: {/products: {get: {}, delete: {}}, /embed: {delete: {}}, /other: {get: {}}}"
     with running(Backend()) as backend:
-        gateway = serve(world, OPEN + paths, api={"cors": {"allowOrigins": ["https://shop.test"]}, "operations": rules,
-                                                  "backends": [{"url": url(backend.port)}]})
+        gateway = serve(
+            world,
+            OPEN + paths,
+            api={
+                "cors": {"allowOrigins": ["https://shop.test"]},
+                "operations": rules,
+                "backends": [{"url": url(backend.port)}],
+            },
+        )
         page = origin + say(CALLS.replace("@GATEWAY@", url(gateway.http)), type="text/html")
         text = page_run(page, world.folder / "chromium-cors")
         assert (re.findall(r"status=(\d+)", text), backend.requests) == (["200", "0", "200", "0"], 2), text

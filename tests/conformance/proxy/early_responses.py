@@ -1,4 +1,5 @@
 """Backends that fail after they have begun to respond to an unfinished upload. The test of transparency has those that succeed."""
+
 import contextlib
 import http.client
 import json
@@ -12,10 +13,13 @@ from support.traffic import serve
 from support.world import PATIENCE, paused, wait
 
 # A validated body is held in memory, so nginx could send it again.
-DOCUMENT = OPEN + """x-apim-validation: {requests: enforce}
+DOCUMENT = (
+    OPEN
+    + """x-apim-validation: {requests: enforce}
 x-apim-retries: 2
 paths: {/rows: {put: {requestBody: {content: {application/json: {schema: {type: string}}}}}}}
 """
+)
 
 
 @contextlib.contextmanager
@@ -23,7 +27,9 @@ def begun_response(world, timeout_s):
     """Yields the gateway, the backend's socket and the client's response, whose head has arrived. The upload must not be retried."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         listener.settimeout(PATIENCE)
-        listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400)  # keeps the gateway's socket smaller than the body
+        listener.setsockopt(
+            socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400
+        )  # keeps the gateway's socket smaller than the body
         listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         backends = [{"url": f"http://127.0.0.1:{listener.getsockname()[1]}"}]
         gateway = serve(world, DOCUMENT, api={"backends": backends, "timeoutSeconds": timeout_s})

@@ -1,4 +1,5 @@
 """headers.request.fromRequest: the backend gets values of the request, and never the caller's header of that name."""
+
 import json
 
 import pytest
@@ -14,8 +15,13 @@ from support.traffic import say, url
 from support.world import running
 
 ALL = {"path": "/*", "open": True}
-EVERY = {"X-Forwarded-For": "address", "X-Uri": "uri", "X-Url": "url", "X-Forwarded-Prefix": "prefix",
-         "X-Correlation-ID": "requestId"}
+EVERY = {
+    "X-Forwarded-For": "address",
+    "X-Uri": "uri",
+    "X-Url": "url",
+    "X-Forwarded-Prefix": "prefix",
+    "X-Correlation-ID": "requestId",
+}
 
 
 def taking(values):
@@ -28,11 +34,15 @@ def a_header_from_the_request_replaces_that_of_the_caller(world, _, is_member):
     forged = [f"-H{name}: forged" for name in (*EVERY, "X_Uri")] + ["-HHost: a.test:8443", "-HConnection: X-Url"]
     target, other = "/shop/a/%7Eb%2fc?q=%20+[1]", {"path": "/other/*", "open": True}
     policies = [{"apiPolicies": [{"name": "company", part: taking(EVERY)}]} for part in ("defaults", "overrides")]
-    for route, fields in ((ALL, taking(EVERY)), *((ALL, policy) for policy in policies),
-                          (ALL, {"operations": [{"match": "GET /*"} | taking(EVERY)]}), (ALL | taking(EVERY), {})):
+    for route, fields in (
+        (ALL, taking(EVERY)),
+        *((ALL, policy) for policy in policies),
+        (ALL, {"operations": [{"match": "GET /*"} | taking(EVERY)]}),
+        (ALL | taking(EVERY), {}),
+    ):
         edit(route, other, **fields)
         for protocol in PROTOCOLS:
-            headers = received(gateway, protocol, target, *forged[:None if protocol == "--http1.1" else -1])
+            headers = received(gateway, protocol, target, *forged[: None if protocol == "--http1.1" else -1])
             expected = "127.0.0.1", target, "https://a.test:8443" + target, "/shop", headers["X-Request-ID"]
             assert [headers.get_all(name) for name in EVERY] == [[value] for value in expected], fields
             assert "forged" not in headers.values()
@@ -61,14 +71,25 @@ def rules_and_policies_replace_a_value_of_the_request_by_name(world, _):
 @pytest.mark.story
 def the_prefix_is_what_the_gateway_has_removed(world, _):
     # The route's path and backendPath, a call, and the prefix.
-    rows = [("/plain/*", None, "/plain/x", None),
-            ("/cut/*", "/*", "/cut/x", "/cut"), ("/bare/*", "/*", "/bare", "/bare"),
-            ("/api/*", "/v1/*", "/api/x", "/api"), ("/deep/api/*", "/api/*", "/deep/api/x/", "/deep"),
-            ("/same/*", "/same/*", "/same/x", None), ("/t/{id}/*", "/*", "/t/a%20b/x", "/t/a%20b"),
-            ("/app/login", "/login", "/app/login", "/app"), ("/me", "/users/current", "/me", None)]
+    rows = [
+        ("/plain/*", None, "/plain/x", None),
+        ("/cut/*", "/*", "/cut/x", "/cut"),
+        ("/bare/*", "/*", "/bare", "/bare"),
+        ("/api/*", "/v1/*", "/api/x", "/api"),
+        ("/deep/api/*", "/api/*", "/deep/api/x/", "/deep"),
+        ("/same/*", "/same/*", "/same/x", None),
+        ("/t/{id}/*", "/*", "/t/a%20b/x", "/t/a%20b"),
+        ("/app/login", "/login", "/app/login", "/app"),
+        ("/me", "/users/current", "/me", None),
+    ]
     gateway, edit = serve(world, False)
-    edit(*({"path": path, "methods": ["GET"], "open": True} | ({"backendPath": moved} if moved else {})
-           for path, moved, *_ in rows), **taking({"X-Forwarded-Prefix": "prefix"}))
+    edit(
+        *(
+            {"path": path, "methods": ["GET"], "open": True} | ({"backendPath": moved} if moved else {})
+            for path, moved, *_ in rows
+        ),
+        **taking({"X-Forwarded-Prefix": "prefix"}),
+    )
     for *_, path, prefix in rows:
         assert received(gateway, "--http2", path, "-HX-Forwarded-Prefix: /forged")["X-Forwarded-Prefix"] == prefix, path
     return gateway
@@ -77,8 +98,12 @@ def the_prefix_is_what_the_gateway_has_removed(world, _):
 @pytest.mark.story
 def a_url_that_the_backend_has_built_from_the_prefix_gets_it_once(world, _):
     gateway, edit = serve(world, False)
-    edit({"path": "/t/{id}/*", "open": True, "backendPath": "/*"}, rewriteRedirects=True, rewriteCookiePaths=True,
-         **taking({"X-Forwarded-Prefix": "prefix"}))
+    edit(
+        {"path": "/t/{id}/*", "open": True, "backendPath": "/*"},
+        rewriteRedirects=True,
+        rewriteCookiePaths=True,
+        **taking({"X-Forwarded-Prefix": "prefix"}),
+    )
     for path in "/t/7/items", "/items":
         headers = f"Location:{url(world.backend.port)}{path}", f"Set-Cookie:a=1; Path={path}"
         response = call(gateway, "/t/7" + say("", *headers))
@@ -110,8 +135,12 @@ def the_address_and_the_request_id_affect_the_cache_only_through_vary(world, _):
 
     gateway, edit = serve(world, False)
     edit(ALL, responseCache={"maxSeconds": 600}, **taking(EVERY | {"X-Client": "address"}))
-    for vary, expected in (("Accept", [False, True, True, True]), ("X-Forwarded-For", [False, False, True, True]),
-                           ("X-Client", [False, False, True, True]), ("X-Correlation-ID", [False] * 4)):
+    for vary, expected in (
+        ("Accept", [False, True, True, True]),
+        ("X-Forwarded-For", [False, False, True, True]),
+        ("X-Client", [False, False, True, True]),
+        ("X-Correlation-ID", [False] * 4),
+    ):
         path = say("text", "Cache-Control:max-age=600", f"Vary:{vary}")
         forged = {"X-Forwarded-For": "192.0.2.6"}
         hits = [is_hit(path), is_hit(path, "127.0.0.2"), is_hit(path), is_hit(path, headers=forged)]
@@ -125,9 +154,13 @@ def the_address_and_the_request_id_affect_the_cache_only_through_vary(world, _):
 
 @pytest.mark.story
 def a_service_a_hook_and_a_tool_call_get_the_values_of_the_request(world, _):
-    document = {"openapi": "3.0.3", "info": STUB["info"], "x-wso2-basePath": "/a",
-                "x-apim-request-hook": 'request.headers["X-Read"] = request.headers["X-Uri"]',
-                "paths": {"/x": {"get": {"operationId": "read", "summary": "Reads", "x-wso2-disable-security": True}}}}
+    document = {
+        "openapi": "3.0.3",
+        "info": STUB["info"],
+        "x-wso2-basePath": "/a",
+        "x-apim-request-hook": 'request.headers["X-Read"] = request.headers["X-Uri"]',
+        "paths": {"/x": {"get": {"operationId": "read", "summary": "Reads", "x-wso2-disable-security": True}}},
+    }
     gateway, edit = serve(world, False, document)
     with running(Service()) as service:
         edit(authorization=service.setting(headers=["X-Uri"]), mcp={"enabled": True}, **taking(EVERY))
@@ -135,7 +168,10 @@ def a_service_a_hook_and_a_tool_call_get_the_values_of_the_request(world, _):
         assert service.inputs[-1]["headers"] == {"x-uri": "/a/x?b=1"}
         headers = headers_of(use(gateway, "read", headers={"X-Uri": "forged"})["structuredContent"])
         assert (headers.get_all("X-Uri"), headers["X-Forwarded-Prefix"]) == (["/a/x"], "/a")
-        edit(authorization=service.setting(headers=["X-Uri"], protocol="forward"), mcp={"enabled": True},
-             operations=[{"match": "read", "signIn": True, "backendPath": "/y"} | taking(EVERY)])
+        edit(
+            authorization=service.setting(headers=["X-Uri"], protocol="forward"),
+            mcp={"enabled": True},
+            operations=[{"match": "read", "signIn": True, "backendPath": "/y"} | taking(EVERY)],
+        )
         assert [tool["name"] for tool in rpc(gateway, "tools/list").json["result"]["tools"]] == ["read"]
     return gateway

@@ -1,4 +1,5 @@
 """A proxy in front of the gateway terminates TLS, and reports the caller's scheme."""
+
 import itertools
 import json
 import subprocess
@@ -15,7 +16,9 @@ from support.world import running, wait
 
 
 def behind(world, proxies, text="", environment=None, **conf):
-    return serve(world, OPEN + ANY + text, environment={"GATEWAY_TRUSTED_PROXIES": str(proxies)} | (environment or {}), **conf)
+    return serve(
+        world, OPEN + ANY + text, environment={"GATEWAY_TRUSTED_PROXIES": str(proxies)} | (environment or {}), **conf
+    )
 
 
 def schemes_in(echo):
@@ -25,15 +28,31 @@ def schemes_in(echo):
 @pytest.mark.story
 def the_backend_gets_the_scheme_that_a_trusted_proxy_reports(world, _):
     """None stands for the scheme of the connection."""
-    rows = {0: {"https": None, "http": None},
-            1: {"https": "https", "HTTP": "http", "wss": "https", "other": None, "": None, "https, http": "http"},
-            2: {"https": "https", "https,http": "https", "https, http, https": "http"}}
+    rows = {
+        0: {"https": None, "http": None},
+        1: {"https": "https", "HTTP": "http", "wss": "https", "other": None, "": None, "https, http": "http"},
+        2: {"https": "https", "https,http": "https", "https, http, https": "http"},
+    }
     for proxies, schemes in rows.items():
         with running(behind(world, proxies)) as gateway:
             for sent, scheme in schemes.items():
-                plain = call(gateway, "/a/x", {"X-Forwarded-Proto": sent, "X-Forwarded-Host": "forged.test", "Host": "api.test"})
-                tls = subprocess.check_output(["curl", "-sk", "--http2", "-H", f"X-Forwarded-Proto: {sent}", f"https://127.0.0.1:{gateway.https}/a/x"])
-                assert schemes_in(plain.body) + schemes_in(tls) == [scheme or "http", scheme or "https"], (proxies, sent)
+                plain = call(
+                    gateway, "/a/x", {"X-Forwarded-Proto": sent, "X-Forwarded-Host": "forged.test", "Host": "api.test"}
+                )
+                tls = subprocess.check_output(
+                    [
+                        "curl",
+                        "-sk",
+                        "--http2",
+                        "-H",
+                        f"X-Forwarded-Proto: {sent}",
+                        f"https://127.0.0.1:{gateway.https}/a/x",
+                    ]
+                )
+                assert schemes_in(plain.body) + schemes_in(tls) == [scheme or "http", scheme or "https"], (
+                    proxies,
+                    sent,
+                )
                 assert ("x-forwarded-host", "api.test") in seen(plain)
 
 
@@ -47,7 +66,12 @@ def a_grpc_backend_gets_the_reported_scheme(world, _):
 @pytest.mark.story
 def the_cache_keeps_reported_schemes_apart(world, _):
     gateway, path = behind(world, 1, CACHED), "/a" + say("hello", "Cache-Control:max-age=60")
-    assert ["Age" in call(gateway, path, {"X-Forwarded-Proto": s}).headers for s in ("https", "http") * 2] == [False, False, True, True]
+    assert ["Age" in call(gateway, path, {"X-Forwarded-Proto": s}).headers for s in ("https", "http") * 2] == [
+        False,
+        False,
+        True,
+        True,
+    ]
     return gateway
 
 
@@ -62,9 +86,13 @@ class Collector(Handler):
 def a_reported_scheme_is_traced(world, _):
     with running(Backend()) as collector:
         collector.RequestHandlerClass, collector.spans = Collector, []
-        with running(behind(world, 1, "x-wso2-transports: [https]", {"OTEL_EXPORTER_OTLP_ENDPOINT": url(collector.port)})) as gateway:
+        with running(
+            behind(world, 1, "x-wso2-transports: [https]", {"OTEL_EXPORTER_OTLP_ENDPOINT": url(collector.port)})
+        ) as gateway:
             assert call(gateway, "/a/x", {"X-Forwarded-Proto": "https"}).status == 200
-            span, = wait("the span", lambda: [a for a in map(attributes, collector.spans) if a.get("url.path") == "/a/x"])
+            (span,) = wait(
+                "the span", lambda: [a for a in map(attributes, collector.spans) if a.get("url.path") == "/a/x"]
+            )
             assert span["url.scheme"] == "https"
 
 
@@ -76,6 +104,9 @@ def only_an_api_for_https_judges_the_reported_scheme(world, _):
         with running(behind(world, proxies, "x-wso2-transports: [https]", others=others)) as gateway:
             for connection, reported in itertools.product(("http", "https"), ("", "http", "https", "https, http")):
                 caller = reported.split()[-1] if proxies and reported else connection
-                found = [curl(gateway, path, "-H", f"X-Forwarded-Proto: {reported}", scheme=connection)[0] for path in ("/a/x", "/plain/x", "/apikey")]
+                found = [
+                    curl(gateway, path, "-H", f"X-Forwarded-Proto: {reported}", scheme=connection)[0]
+                    for path in ("/a/x", "/plain/x", "/apikey")
+                ]
                 expected = [200 if caller == "https" else 404, *((200, 404) if connection == "http" else (404, 401))]
                 assert found == expected, (proxies, connection, reported)

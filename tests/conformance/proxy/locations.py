@@ -1,4 +1,5 @@
 """The URLs in a backend's Location and Link, behind routes that change its paths."""
+
 import itertools
 import urllib.parse
 
@@ -17,8 +18,12 @@ SAY = "/files/special/say"  # the path at which the backend responds as its quer
 
 
 def stage(world, *routes, operations=(), **fields):
-    api = {"backends": [{"url": url(world.backend.port)}], "routes": routes, "rateLimits": [],
-           "operations": [{"match": "*", "open": True}, *operations]}
+    api = {
+        "backends": [{"url": url(world.backend.port)}],
+        "routes": routes,
+        "rateLimits": [],
+        "operations": [{"match": "*", "open": True}, *operations],
+    }
     return {"version": 10, "api": api | fields}
 
 
@@ -49,18 +54,43 @@ def expect(gateway, path, rows, **options):
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def beside_a_site_a_url_is_mapped_if_it_clearly_means_the_backend(world, _, is_member):
     below = [{"url": url(world.backend.port) + "/files"}]
-    gateway = serve(world, SITE, stripping(), stripping("/hooks", methods=["POST"]), stripping("/url", backends=below),
-                    {"path": "/api/*", "backendPath": "/files/*"},
-                    {"path": "/api/special/*", "backendPath": "/files/special/*"},
-                    is_member=is_member, preserveHost=True)
-    expect(gateway, "/api/special/say", {
-        "/files/special/7?a#b": "/api/special/7?a#b", "/files/7": "/api/7", f"http://{HOST}/files": "/api",
-        f"https://{HOST}/files/7": f"https://{HOST}/api/7", "/filesystem": None, "/login": None, "/": None,
-        "https://other.test/files/7": None})
+    gateway = serve(
+        world,
+        SITE,
+        stripping(),
+        stripping("/hooks", methods=["POST"]),
+        stripping("/url", backends=below),
+        {"path": "/api/*", "backendPath": "/files/*"},
+        {"path": "/api/special/*", "backendPath": "/files/special/*"},
+        is_member=is_member,
+        preserveHost=True,
+    )
+    expect(
+        gateway,
+        "/api/special/say",
+        {
+            "/files/special/7?a#b": "/api/special/7?a#b",
+            "/files/7": "/api/7",
+            f"http://{HOST}/files": "/api",
+            f"https://{HOST}/files/7": f"https://{HOST}/api/7",
+            "/filesystem": None,
+            "/login": None,
+            "/": None,
+            "https://other.test/files/7": None,
+        },
+    )
     expect(gateway, "/url/special/say", {"/files/7": "/url/7", "/login": None})
-    expect(gateway, "/notes" + SAY, {
-        f"{SAY}/": f"/notes{SAY}/", f"{SAY}?page=2": f"/notes{SAY}?page=2", "/login": None, f"{SAY}/x": None,
-        f"http://{HOST}/login": None})
+    expect(
+        gateway,
+        "/notes" + SAY,
+        {
+            f"{SAY}/": f"/notes{SAY}/",
+            f"{SAY}?page=2": f"/notes{SAY}?page=2",
+            "/login": None,
+            f"{SAY}/x": None,
+            f"http://{HOST}/login": None,
+        },
+    )
     expect(gateway, "/hooks" + SAY, {f"{SAY}/": f"/hooks{SAY}/"}, status=307, method="POST")
     for status in 200, 201, 202:
         assert mapped(gateway, "/notes" + SAY, "/drafts/7", status, "POST") == ("/notes/drafts/7", "/drafts/7")
@@ -69,8 +99,12 @@ def beside_a_site_a_url_is_mapped_if_it_clearly_means_the_backend(world, _, is_m
 
 @pytest.mark.story
 def a_route_for_all_paths_loses_the_prefix_that_it_has_added(world, _):
-    gateway = serve(world, {"path": "/*", "backendPath": "/files/*"},
-                    {"path": "/files/*", "backendPath": "/files/special/*"}, preserveHost=True)
+    gateway = serve(
+        world,
+        {"path": "/*", "backendPath": "/files/*"},
+        {"path": "/files/*", "backendPath": "/files/special/*"},
+        preserveHost=True,
+    )
     expect(gateway, "/files/say", {"/files/special/7": "/files/7", "/files/7": None})
     gateway.stop()
     gateway = serve(world, {"path": "/*", "backendPath": "/files/*"}, preserveHost=True)
@@ -82,12 +116,25 @@ def a_route_for_all_paths_loses_the_prefix_that_it_has_added(world, _):
 def rewrite_redirects_maps_all_urls_or_none(world, _, is_member):
     backend = url(world.backend.port)
     for value in True, False:
-        gateway = serve(world, SITE, stripping("/api"), stripping("/route", rewriteRedirects=not value),
-                        stripping("/rule"), operations=[{"match": "GET /rule/*", "rewriteRedirects": not value}],
-                        is_member=is_member, preserveHost=True, rewriteRedirects=value)
+        gateway = serve(
+            world,
+            SITE,
+            stripping("/api"),
+            stripping("/route", rewriteRedirects=not value),
+            stripping("/rule"),
+            operations=[{"match": "GET /rule/*", "rewriteRedirects": not value}],
+            is_member=is_member,
+            preserveHost=True,
+            rewriteRedirects=value,
+        )
         for prefix, is_on in ("/api", value), ("/route", not value), ("/rule", not value):
-            rows = {"/start": "/start", "/": "/", f"{backend}/a?b": "/a?b", f"http://{HOST}/a": "/a",
-                    f"{SAY}/": f"{SAY}/"}
+            rows = {
+                "/start": "/start",
+                "/": "/",
+                f"{backend}/a?b": "/a?b",
+                f"http://{HOST}/a": "/a",
+                f"{SAY}/": f"{SAY}/",
+            }
             expect(gateway, prefix + SAY, {sent: is_on and prefix + path for sent, path in rows.items()})
             expect(gateway, prefix + SAY, dict.fromkeys(("https://other.test/a", "//other.test/a", "a/b", "?a")))
         gateway.stop()
@@ -103,8 +150,12 @@ def documented_operations_map_urls_as_before_unless_they_set_rewrite_redirects(w
     pod = Pod(world, document, stage(world, site, **fields), GATEWAY_WORKERS="1")
     gateway, backend = pod.gateway.start(), fields["backends"][0]["url"]
     urls = f"{backend}/next", "/files/special/next", f"{backend}/undocumented"
-    for value, results in ((None, ["/next", None, None]), (True, ["/next", "/next", "/undocumented"]),
-                           (False, [None] * 3), (None, ["/next", None, None])):
+    for value, results in (
+        (None, ["/next", None, None]),
+        (True, ["/next", "/next", "/undocumented"]),
+        (False, [None] * 3),
+        (None, ["/next", None, None]),
+    ):
         pod.edit(**stage(world, site, **fields, **{} if value is None else {"rewriteRedirects": value}))
         expect(gateway, "/say", dict(zip(urls, results, strict=True)), status=201)
     return gateway
@@ -127,9 +178,18 @@ def no_url_gets_its_prefix_twice(world, _):  # full (wide): it edits the API 32 
             told = {"request": {source: {"X-Forwarded-Prefix": prefix if source == "set" else "prefix"}}}
             pod.edit(**stage(world, *site, stripping(headers=told), **fields))
             path = prefix.rstrip("/") + "/drafts/?a"
-            expect(gateway, f"{base}/notes{SAY}", {
-                backend + path: path, backend.replace("http", "https") + path: path, path: None,
-                f"http://{HOST}{path}": None, f"{backend}/notesy": f"{base}/notes/notesy"}, status=201)
+            expect(
+                gateway,
+                f"{base}/notes{SAY}",
+                {
+                    backend + path: path,
+                    backend.replace("http", "https") + path: path,
+                    path: None,
+                    f"http://{HOST}{path}": None,
+                    f"{backend}/notesy": f"{base}/notes/notesy",
+                },
+                status=201,
+            )
     return gateway
 
 
@@ -142,9 +202,12 @@ def a_mapped_redirect_does_not_repeat_the_call(world, _):
     for prefix in "/api", "/all":
         # The site has its own page /login. Only a client that changes to GET makes another call at the same URL.
         for method, status, sent, expected in (
-                ("GET", 302, "/login", "/login"), ("POST", 307, "/login", "/login"),
-                ("POST", 303, "/login", f"{prefix}/login"), ("GET", 302, "/login?again", f"{prefix}/login?again"),
-                ("GET", 301, own_with_tls, own_with_tls)):
+            ("GET", 302, "/login", "/login"),
+            ("POST", 307, "/login", "/login"),
+            ("POST", 303, "/login", f"{prefix}/login"),
+            ("GET", 302, "/login?again", f"{prefix}/login?again"),
+            ("GET", 301, own_with_tls, own_with_tls),
+        ):
             body = script(status=status, headers={"Location": sent})
             assert call(gateway, f"{prefix}/login", {}, method, body).headers["Location"] == expected, (prefix, sent)
     backend.stop()

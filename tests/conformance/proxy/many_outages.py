@@ -1,4 +1,5 @@
 """The long run of the generated outages in support/outages.py."""
+
 import pytest
 
 from support.outages import outages_run

@@ -1,4 +1,5 @@
 """OpenAI's SDK with the manual's errorBody. Needs deploy/local/counterparts.sh llm."""
+
 import re
 import subprocess
 
@@ -21,7 +22,9 @@ except openai.AuthenticationError as error:
 def openais_sdk_prints_the_text_only_with_the_template(world, _):
     def printed(**fields):
         gateway = serve(world, ANY, api=fields)
-        return subprocess.check_output([ROOT / "build/tools/llm/bin/python", "-c", CLIENT, url(gateway.http) + "/a"], text=True, timeout=PATIENCE)
+        return subprocess.check_output(
+            [ROOT / "build/tools/llm/bin/python", "-c", CLIENT, url(gateway.http) + "/a"], text=True, timeout=PATIENCE
+        )
 
     template = re.search(r"errorBody: '(.*)'", (ROOT / "docs/reference/errors.md").read_text())[1]
     assert re.match("900901 .*Invalid Credentials", printed(errorBody=template))

@@ -1,4 +1,5 @@
 """A sample of the generated outages in support/outages.py. SEED=n begins the sample at another seed."""
+
 import pytest
 
 from support.outages import outages_run

@@ -1,4 +1,5 @@
 """Every response has one X-Request-ID, which leads to its line in the log."""
+
 import pytest
 
 from support.calls import OPEN, head_of
@@ -21,10 +22,23 @@ def every_response_has_the_request_id_of_the_log_or_of_the_backend(world, _, pro
     head_of(gateway, protocol, "/a" + say("", "X-Request-ID:first", "X-Request-ID:second"))
     assert id_of("/a/x", 200, "-H", "X-Request-ID: mine") == "mine"
     assert id_of("/health", 200)
-    calls = [("/a/x", 200), (own, 200), (own, 200), ("/a" + say(status=503), 503), ("/closed/x", 401), ("/none", 404), ("/a/%zz", 400),
-             ("/a/x", 200, "-X", "OPTIONS"), ("/a/x", 405, "-X", "TRACE"), ("/a/x", 200, "-H", "X-Request-ID: <b>")]
+    calls = [
+        ("/a/x", 200),
+        (own, 200),
+        (own, 200),
+        ("/a" + say(status=503), 503),
+        ("/closed/x", 401),
+        ("/none", 404),
+        ("/a/%zz", 400),
+        ("/a/x", 200, "-X", "OPTIONS"),
+        ("/a/x", 405, "-X", "TRACE"),
+        ("/a/x", 200, "-H", "X-Request-ID: <b>"),
+    ]
     ids = {id_of(*row) for row in calls}
     assert [len(one) for one in ids] == [32] * len(calls)
     wait("the IDs in the log", lambda: all(f'"request_id":"{one}"' in gateway.log_path.read_text() for one in ids))
-    assert [line["backend_request_id"] for line in gateway.log() if "backend_request_id" in line] == ["own", "first, second"]
+    assert [line["backend_request_id"] for line in gateway.log() if "backend_request_id" in line] == [
+        "own",
+        "first, second",
+    ]
     return gateway

@@ -1,4 +1,5 @@
 """retryOn, circuitBreaker and the backends of a rule. Most are added in place, to a dedicated gateway and to a member."""
+
 import contextlib
 import json
 import socket
@@ -18,8 +19,17 @@ from support.traffic import say
 from support.world import PATIENCE, get, running, wait
 
 FORM = {"requestBody": {"content": {"multipart/form-data": {"schema": {"type": "object", "required": ["note"]}}}}}
-DOCUMENT = {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
-            "paths": {"/orders": {"get": {}, "post": {}, "patch": {}, "delete": {}, "put": FORM}, "/invoices": {"get": {}}, "/credits": {"get": {}}}}
+DOCUMENT = {
+    "openapi": "3.0.0",
+    "info": {"title": "Shop", "version": "1"},
+    "x-wso2-basePath": "/shop",
+    "x-wso2-disable-security": True,
+    "paths": {
+        "/orders": {"get": {}, "post": {}, "patch": {}, "delete": {}, "put": FORM},
+        "/invoices": {"get": {}},
+        "/credits": {"get": {}},
+    },
+}
 CACHE = {"x-wso2-response-cache": {"enabled": True}}
 BILLING = {"/shop": ["GET /credits", "GET /invoices"]}  # a tag, as api-svc resolves it
 
@@ -30,8 +40,10 @@ def entry(backend, **members):
 
 def serve(world, is_member, backend):
     """Returns a gateway with one worker, and a function that replaces the API's further fields."""
+
     def conf(fields):
         return {"version": 8, "api": {"backends": [entry(backend)], "errors": "problem", "rateLimits": []} | fields}
+
     if is_member:
         shared = SharedPod(world, GATEWAY_WORKERS="1")
         shared.add("shop", DOCUMENT, conf({}))
@@ -48,6 +60,7 @@ def listed_statuses_are_retried_but_never_for_a_post(world, _, is_member):
         def outcome(statuses, *options):
             orders.told, orders.requests = statuses, 0
             return curl(gateway, "/shop/orders", *options)[0], orders.requests
+
         edit(retries=2)
         assert outcome([503]) == (503, 1)
         edit(retries=2, retryOn=[503, 502], operations=[{"match": "DELETE /orders", "retries": 0}])
@@ -70,6 +83,7 @@ def each_list_of_backends_has_its_own_circuit(world, _, is_member):
 
         def port(path, headers=None):
             return json.loads(call(gateway, "/shop" + path, headers).body).get("port")
+
         edit(operations=rules, circuitBreaker={"seconds": 3600})
         billing.always, canary.always = 404, 500
         assert {call(gateway, "/shop/invoices", {"X-Canary": "1"}).status for _ in range(12)} == {500}
@@ -94,6 +108,7 @@ def a_grpc_call_counts_by_its_status_or_as_a_success_while_it_stays_open(world, 
         def outcome():
             headers = grpc_peers.call(gateway, "/shop/orders")[1]
             return headers["grpc-status"], "retry-after" in headers
+
         edit(circuitBreaker={"failurePercent": 10, "seconds": 3600})
         assert {outcome() for _ in range(11)} == {("5", False)}
         backend.reply = {}, {"grpc-status": "14"}
@@ -114,9 +129,20 @@ def an_open_circuit_names_its_pause_and_still_serves_cached_responses(world, _):
     document = DOCUMENT | CACHE | {"paths": {"/**": {"get": {}, "post": {}}}}
     cached, page = "/shop" + say("", "Cache-Control:max-age=3600"), {"Origin": "https://pages.example"}
     with running(Backend()) as backend:
-        gateway = serve_either(world, False, document, {"api": {
-            "backends": [entry(backend)], "errors": "problem", "rateLimits": [], "circuitBreaker": {"seconds": 3600},
-            "cors": {"allowOrigins": [page["Origin"]]}}})
+        gateway = serve_either(
+            world,
+            False,
+            document,
+            {
+                "api": {
+                    "backends": [entry(backend)],
+                    "errors": "problem",
+                    "rateLimits": [],
+                    "circuitBreaker": {"seconds": 3600},
+                    "cors": {"allowOrigins": [page["Origin"]]},
+                }
+            },
+        )
         assert head_of(gateway, "--http2", cached)[0] == 200
         backend.always = 500
         wait("an open circuit", lambda: call(gateway, "/shop/orders").status == 503)
@@ -125,7 +151,10 @@ def an_open_circuit_names_its_pause_and_still_serves_cached_responses(world, _):
         for path, method in ("/shop/miss", "GET"), ("/shop/uncached", "POST"):
             refusal = call(gateway, path, page, method)
             assert refusal.status == 503 and 3600 - PATIENCE <= int(refusal.getheader("Retry-After")) <= 3600
-            assert "Retry-After" in refusal.getheader("Access-Control-Expose-Headers") and refusal.getheader("Connection") == "keep-alive"
+            assert (
+                "Retry-After" in refusal.getheader("Access-Control-Expose-Headers")
+                and refusal.getheader("Connection") == "keep-alive"
+            )
             line = gateway.logged(path)[0]
             assert line["reason"] == "circuit open" and "backend" not in line, line
         assert backend.requests == 0
@@ -134,8 +163,19 @@ def an_open_circuit_names_its_pause_and_still_serves_cached_responses(world, _):
 
 def put_late(gateway, protocol, body, *options):
     """Sends a PUT whose body follows a moment after its headers, and returns the status."""
-    command = ["curl", "-sk", protocol, "-T-", "-HExpect:", "-HTransfer-Encoding:", f"-HContent-Length: {len(body)}", "-o/dev/null", "-w%{http_code}",
-               *options, f"https://127.0.0.1:{gateway.https}/shop/orders"]
+    command = [
+        "curl",
+        "-sk",
+        protocol,
+        "-T-",
+        "-HExpect:",
+        "-HTransfer-Encoding:",
+        f"-HContent-Length: {len(body)}",
+        "-o/dev/null",
+        "-w%{http_code}",
+        *options,
+        f"https://127.0.0.1:{gateway.https}/shop/orders",
+    ]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         time.sleep(0.2)
         return int(client.communicate(body, PATIENCE)[0])
@@ -151,7 +191,11 @@ def a_put_of_up_to_64_kib_is_retried_although_its_body_comes_late(world, _, is_m
             return put_late(gateway, *arguments), orders.requests
 
         def form(name):
-            return f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{"x" * 30000}\r\n--b--\r\n'.encode(), "-HContent-Type: multipart/form-data; boundary=b"
+            return (
+                f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{"x" * 30000}\r\n--b--\r\n'.encode(),
+                "-HContent-Type: multipart/form-data; boundary=b",
+            )
+
         edit(retryOn=[503], apiPolicies=[{"name": "company", "defaults": {"retries": 1}}])
         for protocol in "--http1.1", "--http2":
             assert [outcome(protocol, b"x" * n) for n in (7, 65536, 65537)] == [(200, 2), (200, 2), (503, 1)], protocol
@@ -183,9 +227,12 @@ def the_lifetime_of_a_retried_response_does_not_pass_to_the_next(world, _):
     class Cacheable(Handler):
         def reply(self, status, body, kind, _headers=()):
             super().reply(status, body, kind, [("Cache-Control", "max-age=3600")] if status == 404 else [])
+
     with running(Backend()) as backend:
         backend.RequestHandlerClass, backend.told = Cacheable, [404]
-        gateway = serve_either(world, False, DOCUMENT | CACHE, {"api": {"backends": [entry(backend)], "retries": 1, "retryOn": [404]}})
+        gateway = serve_either(
+            world, False, DOCUMENT | CACHE, {"api": {"backends": [entry(backend)], "retries": 1, "retryOn": [404]}}
+        )
         assert ([call(gateway, "/shop/orders").status for _ in range(2)], backend.requests) == ([200, 200], 3)
     return gateway
 
@@ -200,4 +247,6 @@ def after_a_cache_miss_each_backend_gets_its_own_host_path_and_credentials(world
             with contextlib.closing(connect(gateway)) as connection:  # stays with one worker
                 seen = [json.loads(get(gateway, "/orders", connection=connection)[1]) for _ in range(4)]
     assert [(s["target"], dict(s["headers"])["Host"], dict(s["headers"]).get("X-Token")) for s in seen] == [
-        ("/v1/orders", f"127.0.0.1:{stable.port}", "of-the-stable-one"), ("/v2/orders", f"localhost:{canary.port}", None)] * 2
+        ("/v1/orders", f"127.0.0.1:{stable.port}", "of-the-stable-one"),
+        ("/v2/orders", f"localhost:{canary.port}", None),
+    ] * 2

@@ -1,4 +1,5 @@
 """CORS in a rule or route. Each edit applies in place, to a dedicated gateway and to a member."""
+
 import itertools
 import random
 
@@ -26,6 +27,7 @@ def route(path, *methods, **settings):
 
 def serve(world, is_member, document=STUB):
     """Returns a gateway, and a function that replaces the API's fields."""
+
     def conf(fields):
         api = {"security": ["staff"], "basePath": "/", "backends": [{"url": url(world.backend.port)}]}
         return {"version": 10, "securities": jwt_securities(world, "staff"), "api": api | fields}
@@ -63,12 +65,25 @@ def assert_origins(gateway, rows):
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def the_cors_of_a_route_replaces_the_whole_value_of_the_api(world, _, is_member):
     gateway, edit = serve(world, is_member)
-    routes = [route("/*"), route("/embed/*", cors=cors(WIDGET)), route("/embed/orders/*", "POST", cors=cors(OTHER)),
-              route("/private/*", open=False, cors=cors(WIDGET)), route("/zip/*", compression=True)]
+    routes = [
+        route("/*"),
+        route("/embed/*", cors=cors(WIDGET)),
+        route("/embed/orders/*", "POST", cors=cors(OTHER)),
+        route("/private/*", open=False, cors=cors(WIDGET)),
+        route("/zip/*", compression=True),
+    ]
     edit(cors=cors(SHOP, allowCredentials=True, exposeHeaders=["X-Total"]), routes=routes, authHeader={"name": "X-Key"})
-    assert_origins(gateway, {"GET /x": [SHOP], "GET /zip/x": [SHOP], "PUT /embed/x": [WIDGET],
-                             "PUT /private/x": [WIDGET], "POST /embed/orders/7": [OTHER],
-                             "GET /embed/orders/7": [WIDGET]})
+    assert_origins(
+        gateway,
+        {
+            "GET /x": [SHOP],
+            "GET /zip/x": [SHOP],
+            "PUT /embed/x": [WIDGET],
+            "PUT /private/x": [WIDGET],
+            "POST /embed/orders/7": [OTHER],
+            "GET /embed/orders/7": [WIDGET],
+        },
+    )
     for protocol in "--http1.1", "--http2":
         status, headers = head_of(gateway, protocol, "/private/x", f"-HOrigin: {WIDGET}")
         assert (status, headers[ALLOW_ORIGIN], headers["Access-Control-Allow-Credentials"]) == (401, WIDGET, None)
@@ -120,11 +135,19 @@ def the_cookie_is_accepted_from_the_origins_of_its_operation(world, _, is_member
     def statuses(path):
         return [call(gateway, path, cookie | {"Origin": origin}, "POST").status for origin in (SHOP, WIDGET)]
 
-    routes = [{"path": "/*"}, {"path": "/embed/*", "cors": cors(SHOP, WIDGET, allowCredentials=True)},
-              {"path": "/admin/*", "cors": {}}, {"path": "/public/*", "cors": cors("*")}]
+    routes = [
+        {"path": "/*"},
+        {"path": "/embed/*", "cors": cors(SHOP, WIDGET, allowCredentials=True)},
+        {"path": "/admin/*", "cors": {}},
+        {"path": "/public/*", "cors": cors("*")},
+    ]
     edit(tokenFrom={"cookie": "id"}, cors=cors(SHOP, allowCredentials=True), routes=routes)
     assert [statuses(path) for path in ("/x", "/embed/x", "/admin/x", "/public/x")] == [
-        [200, 401], [200, 200], [401, 401], [401, 401]]
+        [200, 401],
+        [200, 200],
+        [401, 401],
+        [401, 401],
+    ]
     # A backend that ignores case would serve the stricter route.
     assert (statuses("/ADMIN/x")[0], statuses("/EMBED/x")[0]) == (400, 200)
     return gateway
@@ -156,8 +179,9 @@ def a_preflight_treats_a_hidden_operation_like_a_missing_one(world, _):
 def a_preflight_follows_a_get_that_falls_to_the_route_of_another_backend(world, _):
     gateway, edit = serve(world, False)
     accounts = [{"url": url(free_port())}]  # gets no call, because none has credentials
-    edit(routes=[route("/*", cors=cors(SHOP)),
-                 route("/login", "POST", open=False, backends=accounts, cors=cors(WIDGET))])
+    edit(
+        routes=[route("/*", cors=cors(SHOP)), route("/login", "POST", open=False, backends=accounts, cors=cors(WIDGET))]
+    )
     assert_origins(gateway, {"GET /login": [SHOP], "POST /login": [WIDGET], "DELETE /login": []})
     return gateway
 
@@ -186,11 +210,28 @@ def a_preflight_is_not_cached_for_a_method_that_refuses_its_origin(world, _):
 def an_origin_may_have_any_port(world, _):
     gateway, edit = serve(world, False)
     edit(cors=cors("http://localhost:*", "https://*.preview.test:*", "http://[::1]:*"), routes=[route("/*")])
-    allowed = ["http://localhost", "http://localhost:3000", "https://a.b.preview.test", "https://a.preview.test:8443",
-               "http://[::1]", "http://[::1]:5173"]
-    refused = ["https://localhost:3000", "http://localhost.other.test", "http://localhost:3000.other.test",
-               "http://localhost:80@other.test", "http://localhost:", "http://localhost3000", "http://localhost:1:2",
-               "https://preview.test:8443", "https://other.test:1.preview.test", "http://[::2]:80", "3000", ":1"]
+    allowed = [
+        "http://localhost",
+        "http://localhost:3000",
+        "https://a.b.preview.test",
+        "https://a.preview.test:8443",
+        "http://[::1]",
+        "http://[::1]:5173",
+    ]
+    refused = [
+        "https://localhost:3000",
+        "http://localhost.other.test",
+        "http://localhost:3000.other.test",
+        "http://localhost:80@other.test",
+        "http://localhost:",
+        "http://localhost3000",
+        "http://localhost:1:2",
+        "https://preview.test:8443",
+        "https://other.test:1.preview.test",
+        "http://[::2]:80",
+        "3000",
+        ":1",
+    ]
     for origin in allowed + refused:
         named = call(gateway, "/x", {"Origin": origin}).headers[ALLOW_ORIGIN]
         assert named == (origin if origin in allowed else None), origin
@@ -204,11 +245,13 @@ def generated_routes_judge_a_preflight_like_its_call(world, _):
     paths = "/x", "/a/x", "/a/b/x", "/c/7", "/a/x%2Fy", "/a/b.js", "/a/x;y", "/a//b", "/c/7/x//y"
     for seed in range(12):
         choose = random.Random(seed)
-        routes = [route(path, *choose.choice([(), ("GET",), ("POST",), ("GET", "DELETE")]))
-                  | choose.choice([{}, {"cors": {}}, {"cors": cors(WIDGET)}, {"cors": cors(OTHER)}])
-                  | choose.choice([{}, {"backends": [{"url": f"http://localhost:{world.backend.port}"}]}])
-                  | ({"open": False} if path == "/a/b/*" and seed % 2 else {})
-                  for path in ("/*", "/a/*", "/a/b/*", "/c/{id}/*")]
+        routes = [
+            route(path, *choose.choice([(), ("GET",), ("POST",), ("GET", "DELETE")]))
+            | choose.choice([{}, {"cors": {}}, {"cors": cors(WIDGET)}, {"cors": cors(OTHER)}])
+            | choose.choice([{}, {"backends": [{"url": f"http://localhost:{world.backend.port}"}]}])
+            | ({"open": False} if path == "/a/b/*" and seed % 2 else {})
+            for path in ("/*", "/a/*", "/a/b/*", "/c/{id}/*")
+        ]
         edit(routes=routes, **choose.choice([{}, {"cors": cors(SHOP)}]))
         for method, path in itertools.product(methods, paths):
             request = f"{method} {path}"

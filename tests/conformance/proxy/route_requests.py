@@ -1,4 +1,5 @@
 """What a route's backend gets of a request: its length, address and port, method override and token's cookie."""
+
 import json
 
 import pytest
@@ -33,8 +34,11 @@ def upload(gateway, protocol, path, size, *options):
 def a_body_of_unknown_length_gets_a_length_where_requests_are_buffered(world, _, is_member):
     gateway, edit = serve(world, is_member)
     on, off, other = {"bufferRequests": True}, {"bufferRequests": False}, {"path": "/other/*", "open": True}
-    for routes, fields in (([ALL | on, other], {}), ([ALL, other | off], on),
-                           ([ALL, other], {"operations": [{"match": "POST /*"} | on, {"match": "/other/*"} | off]})):
+    for routes, fields in (
+        ([ALL | on, other], {}),
+        ([ALL, other | off], on),
+        ([ALL, other], {"operations": [{"match": "POST /*"} | on, {"match": "/other/*"} | off]}),
+    ):
         edit(*routes, **fields)
         for protocol in PROTOCOLS:
             assert upload(gateway, protocol, "/x", 200000) == ("200000", 200000), fields
@@ -49,9 +53,13 @@ def a_body_of_unknown_length_gets_a_length_where_requests_are_buffered(world, _,
 def a_buffered_body_is_limited_unless_it_has_a_length(world, _):
     with running(Backend()) as backend:
         gateway, edit = serve(world, False)
-        edit(ALL, {"path": "/small/*", "open": True, "maxBodySize": "1k"},
-             {"path": "/large/*", "open": True, "maxBodySize": "1Gi"},
-             bufferRequests=True, backends=[{"url": url(backend.port)}])
+        edit(
+            ALL,
+            {"path": "/small/*", "open": True, "maxBodySize": "1k"},
+            {"path": "/large/*", "open": True, "maxBodySize": "1Gi"},
+            bufferRequests=True,
+            backends=[{"url": url(backend.port)}],
+        )
         for protocol in PROTOCOLS:
             for path, limit in ("/x", 8 * MIB), ("/small/x", 1000), ("/large/x", 8 * MIB):
                 status, problem = curl(gateway, protocol, path, body=b"x" * (limit + 1))
@@ -87,8 +95,14 @@ def a_route_sends_the_address_and_the_port_of_the_caller(world, _, is_member):
     gateway, edit = serve(world, is_member, GATEWAY_TRUSTED_PROXIES="1")
     edit(ALL, without("x-real-ip"), without("x-forwarded-port"))
     for protocol in PROTOCOLS:
-        for host, port in ("a.test:8443", "8443"), ("a.test", "443"), ("[::1]", "443"), ("[::1]:81", "81"), \
-                          ("a.test:x", "443"), ("a.test:65536", "443"):
+        for host, port in (
+            ("a.test:8443", "8443"),
+            ("a.test", "443"),
+            ("[::1]", "443"),
+            ("[::1]:81", "81"),
+            ("a.test:x", "443"),
+            ("a.test:65536", "443"),
+        ):
             assert sent(protocol, "/x", f"-HHost: {host}") == (["127.0.0.1"], [port]), host
         proxied = "-HHost: a.test", "-HX-Forwarded-For: 192.0.2.6, 192.0.2.7", "-HX-Forwarded-Proto: http"
         assert sent(protocol, "/x", *proxied) == (["192.0.2.7"], ["80"])
@@ -123,9 +137,18 @@ def overridden(gateway, path, *values, options=()):
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def a_route_passes_on_one_override_of_a_post(world, _, is_member):
     gateway, edit = serve(world, is_member)
-    edit(ALL, {"path": "/staff/*", "scopes": ["write"], "rateLimits": ["three"], "backendPath": "/v1/*",
-               "sourceRanges": {"allow": ["127.0.0.0/8"]}, "headers": {"request": {"set": {"A": "b"}}},
-               "backends": [{"url": url(world.backend.port) + "/staff"}]})
+    edit(
+        ALL,
+        {
+            "path": "/staff/*",
+            "scopes": ["write"],
+            "rateLimits": ["three"],
+            "backendPath": "/v1/*",
+            "sourceRanges": {"allow": ["127.0.0.0/8"]},
+            "headers": {"request": {"set": {"A": "b"}}},
+            "backends": [{"url": url(world.backend.port) + "/staff"}],
+        },
+    )
     for method in "PUT", "PATCH", "DELETE", "delete":
         assert overridden(gateway, "/x", method) == [method.upper()]
     for method in "GET", "HEAD", "POST", "TRACE":
@@ -147,15 +170,28 @@ def a_route_passes_on_one_override_of_a_post(world, _, is_member):
 def an_override_never_skips_a_setting_of_its_method(world, _):
     gateway, edit = serve(world, False)
     items, caller = {"path": "/items/*"}, [f"-HAuthorization: {staff(world)}"]
-    for setting in ({"scopes": ["write"]}, {"claims": {"role": ["boss"]}}, {"hidden": True}, {"rateLimits": ["three"]},
-                    {"sourceRanges": {"allow": ["10.0.0.0/8"]}}, {"respond": {"status": 410}}, {"maxBodySize": "1k"},
-                    {"headers": {"request": {"set": {"A": "b"}}}}, {"backendPath": "/old/*"}, {"open": True}):
+    for setting in (
+        {"scopes": ["write"]},
+        {"claims": {"role": ["boss"]}},
+        {"hidden": True},
+        {"rateLimits": ["three"]},
+        {"sourceRanges": {"allow": ["10.0.0.0/8"]}},
+        {"respond": {"status": 410}},
+        {"maxBodySize": "1k"},
+        {"headers": {"request": {"set": {"A": "b"}}}},
+        {"backendPath": "/old/*"},
+        {"open": True},
+    ):
         edit(items, operations=[{"match": "DELETE /items/*"} | setting])
         assert overridden(gateway, "/items/7", "DELETE", options=caller) == 400, setting
         assert overridden(gateway, "/items/7", "PUT", options=caller) == ["PUT"], setting
-    edit(ALL, items | {"methods": ["DELETE"]}, items | {"methods": ["POST"], "open": True},
-         *({"path": "/twin/*", "methods": [method], "open": True} for method in ("POST", "DELETE")),
-         {"path": "/by/{name}/*", "open": True, "backendPath": "/{name}/*"})
+    edit(
+        ALL,
+        items | {"methods": ["DELETE"]},
+        items | {"methods": ["POST"], "open": True},
+        *({"path": "/twin/*", "methods": [method], "open": True} for method in ("POST", "DELETE")),
+        {"path": "/by/{name}/*", "open": True, "backendPath": "/{name}/*"},
+    )
     for path in "/items/7", "/ITEMS/7", "/items.json", "/items%2F7", "/items;a/7", "/by/items/7", "/twin/7":
         assert (overridden(gateway, path), overridden(gateway, path, "DELETE")) == ([], 400), path
     assert overridden(gateway, "/by/others/7", "DELETE") == ["DELETE"]
@@ -171,7 +207,8 @@ def an_override_never_skips_a_setting_of_its_method(world, _):
 def a_documented_operation_gets_nothing_that_is_meant_for_routes(world, _):
     document = {key: STUB[key] for key in ("openapi", "info", "x-wso2-basePath")} | {
         "paths": {"/orders": {"post": {}, "delete": {}}},
-        "x-apim-request-hook": 'request.headers["X-Read"] = request.headers["Cookie"] or "nothing"'}
+        "x-apim-request-hook": 'request.headers["X-Read"] = request.headers["Cookie"] or "nothing"',
+    }
     gateway, edit = serve(world, False, document)
     token = staff(world).split()[1]
     cookie = f"-HCookie: visit={token}; theme=dark"
@@ -191,20 +228,26 @@ def a_documented_operation_gets_nothing_that_is_meant_for_routes(world, _):
 def a_route_forwards_only_the_cookie_with_the_verified_token(world, _, is_member):
     gateway, edit = serve(world, is_member)
     ann, bob = (staff(world, sub=name).split()[1] for name in ("ann", "bob"))
-    edit({"path": "/*"}, {"path": "/kept/*", "forwardToken": False},
-         {"path": "/removed/*", "headers": {"request": {"remove": ["Authorization"]}}},
-         {"path": "/guests/*", "open": True, "identifyCallers": True},
-         forwardToken=True, tokenFrom={"cookie": "visit"})
-    rows = [("/x", f"a=1; visit={ann}", [], f"a=1; visit={ann}"),
-            ("/x", f'visit="{ann}"', [], f'visit="{ann}"'),
-            ("/x", f"visit={ann}; visit={bob}; visit ={bob}; VISIT={bob}; a=1", [], f"visit={ann}; a=1"),
-            ("/x", f"visit={ann}", [f"-HCookie: visit={bob}"], f"visit={ann}"),
-            ("/x", f"visit={bob}", [f"-HAuthorization: Bearer {ann}"], None),
-            ("/x", f"visit={ann}", [f"-HAuthorization: Bearer {ann}"], f"visit={ann}"),
-            ("/kept/x", f"a=1; visit={ann}", [], "a=1"),
-            ("/removed/x", f"a=1; visit={ann}", [], "a=1"),
-            ("/guests/x", f"visit={ann}", [], f"visit={ann}"),
-            ("/guests/x", f"visit={ann}", ["-HOrigin: https://other.test"], None)]
+    edit(
+        {"path": "/*"},
+        {"path": "/kept/*", "forwardToken": False},
+        {"path": "/removed/*", "headers": {"request": {"remove": ["Authorization"]}}},
+        {"path": "/guests/*", "open": True, "identifyCallers": True},
+        forwardToken=True,
+        tokenFrom={"cookie": "visit"},
+    )
+    rows = [
+        ("/x", f"a=1; visit={ann}", [], f"a=1; visit={ann}"),
+        ("/x", f'visit="{ann}"', [], f'visit="{ann}"'),
+        ("/x", f"visit={ann}; visit={bob}; visit ={bob}; VISIT={bob}; a=1", [], f"visit={ann}; a=1"),
+        ("/x", f"visit={ann}", [f"-HCookie: visit={bob}"], f"visit={ann}"),
+        ("/x", f"visit={bob}", [f"-HAuthorization: Bearer {ann}"], None),
+        ("/x", f"visit={ann}", [f"-HAuthorization: Bearer {ann}"], f"visit={ann}"),
+        ("/kept/x", f"a=1; visit={ann}", [], "a=1"),
+        ("/removed/x", f"a=1; visit={ann}", [], "a=1"),
+        ("/guests/x", f"visit={ann}", [], f"visit={ann}"),
+        ("/guests/x", f"visit={ann}", ["-HOrigin: https://other.test"], None),
+    ]
     for protocol in PROTOCOLS:
         for path, cookie, options, expected in rows:
             headers = received(gateway, protocol, path, f"-HCookie: {cookie}", *options)

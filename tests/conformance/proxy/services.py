@@ -1,4 +1,5 @@
 """Connections to the Services of a cluster are short, and their addresses are current. tests/e2e/backends has the same with real pods."""
+
 import json
 import time
 from pathlib import Path
@@ -29,6 +30,7 @@ def calls_move_on(gateway, n_connections):
         assert call(gateway, "/a/x").status == 200
         assert began - first_ends.setdefault(n_connections(), time.monotonic()) < 2
         return len(first_ends) == 3
+
     wait("a third connection", is_on_third)
 
 
@@ -55,7 +57,10 @@ def a_service_is_recognised_although_a_mesh_answers_under_the_first_search_domai
 def an_authorization_service_gets_short_connections_even_while_dns_is_down(world, _, protocol):
     world.names.names[protocol + DOMAIN] = ["127.0.0.1"]
     with running(Service()) as service:
-        gateway = serve(world, OPEN + ANY + service.extension(url=f"http://{protocol}:{service.server_address[1]}/a", protocol=protocol))
+        gateway = serve(
+            world,
+            OPEN + ANY + service.extension(url=f"http://{protocol}:{service.server_address[1]}/a", protocol=protocol),
+        )
         assert call(gateway, "/a/x").status == 200
         world.names.failing.add(protocol + DOMAIN)
         calls_move_on(gateway, lambda: len(set(service.requests)))
@@ -66,7 +71,12 @@ def an_authorization_service_gets_short_connections_even_while_dns_is_down(world
 @pytest.mark.story
 def a_server_error_ends_only_a_connection_to_an_ordinary_service(world, _):
     world.names.names |= {"pods" + DOMAIN: ["127.0.0.2", "127.0.0.3"], "index.eu.svc.vendor.test": ["127.0.0.1"]}
-    for host, status, is_ended in [("products", 500, True), ("products", 404, False), ("pods", 500, False), ("index.eu.svc.vendor.test", 500, False)]:
+    for host, status, is_ended in [
+        ("products", 500, True),
+        ("products", 404, False),
+        ("pods", 500, False),
+        ("index.eu.svc.vendor.test", 500, False),
+    ]:
         with running(Backend()) as backend:
             backend.always = status
             gateway = serve(world, OPEN + ANY, api=backends(host, backend.port))
@@ -93,7 +103,12 @@ def a_grpc_status_that_means_a_server_error_ends_the_connection(world, _):
 def a_connection_with_a_slow_tls_handshake_is_still_reused(world, _):
     with running(Backend(world.folder / "server.crt", world.folder / "server.key")) as backend:
         backend.context.sni_callback = lambda *_: time.sleep(2)
-        gateway = serve(world, OPEN + ANY, api={"backends": [{"url": f"https://products:{backend.port}"}]}, settings={"verifyHostname": False})
+        gateway = serve(
+            world,
+            OPEN + ANY,
+            api={"backends": [{"url": f"https://products:{backend.port}"}]},
+            settings={"verifyHostname": False},
+        )
         assert [call(gateway, "/a/x").status for _ in range(2)] == [200, 200]
         assert backend.connections == 1
     return gateway
@@ -107,6 +122,7 @@ def a_flood_of_server_errors_blocks_few_ports(world, _):
 
         def blocked_ports():
             return Path("/proc/net/tcp").read_text().count(f":{backend.port:04X} 06 ")  # 06 is TIME_WAIT
+
         before, began = blocked_ports(), time.monotonic()
         assert {call(gateway, "/a/x").status for _ in range(300)} == {500}
         assert backend.connections == 300
@@ -119,12 +135,22 @@ def long_expired_addresses_get_calls_only_while_dns_is_down(world, _):
     hosts = ["moved", "edited", "unknown", "emptied"]
     world.names.names |= {host + DOMAIN: ["127.0.0.2"] for host in hosts}
     paths = {f"/{host}": {"get": {"servers": [{"url": f"http://{host}:{world.backend.port}"}]}} for host in hosts}
-    pod = Pod(world, {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "x-wso2-basePath": "/a", "x-wso2-disable-security": True,
-                      "paths": paths}, GATEWAY_WORKERS="1")
+    pod = Pod(
+        world,
+        {
+            "openapi": "3.0.0",
+            "info": {"title": "A", "version": "1"},
+            "x-wso2-basePath": "/a",
+            "x-wso2-disable-security": True,
+            "paths": paths,
+        },
+        GATEWAY_WORKERS="1",
+    )
     gateway = pod.gateway.start()
 
     def address(host):
         return json.loads(call(gateway, f"/a/{host}").body).get("address")
+
     assert [address(host) for host in hosts] == ["127.0.0.2"] * 4
     expired = time.monotonic() + 1 + 5.1
     world.names.names |= {host + DOMAIN: ["127.0.0.3"] for host in hosts}

@@ -1,4 +1,5 @@
 """With mergeSlashes, a path with repeated slashes is treated exactly like the path without them."""
+
 import json
 import os
 import random
@@ -15,14 +16,33 @@ from support.traffic import ANY, serve
 from support.world import running
 
 SEED = int(os.environ.get("SEED") or 1)
-PATHS = {"/*": {"get": OPEN}, "/x/closed": {"get": {}}, "/x/hidden": {"get": {"x-apim-hidden": True}},
-         "/n/{n}": {"get": OPEN | {"parameters": [{"name": "n", "in": "path", "schema": {"type": "integer"}}]}},
-         "/mine/{id}": {"get": OPEN | {"x-apim-backend-path": "/x/{id}"}}}
-STATUSES = {"/": 200, "/y/z/": 200, "/y/a%2F%2Fb": 200, "/x/closed": 401, "/x/CLOSED": 400, "/x/%63losed": 401, "/x/%2Fclosed": 400,
-            "/x/hidden": 404, "/n/%37": 200, "/n/x": 400, "/mine/7": 200, "/mine/closed": 400, "/y/../x": 400}
+PATHS = {
+    "/*": {"get": OPEN},
+    "/x/closed": {"get": {}},
+    "/x/hidden": {"get": {"x-apim-hidden": True}},
+    "/n/{n}": {"get": OPEN | {"parameters": [{"name": "n", "in": "path", "schema": {"type": "integer"}}]}},
+    "/mine/{id}": {"get": OPEN | {"x-apim-backend-path": "/x/{id}"}},
+}
+STATUSES = {
+    "/": 200,
+    "/y/z/": 200,
+    "/y/a%2F%2Fb": 200,
+    "/x/closed": 401,
+    "/x/CLOSED": 400,
+    "/x/%63losed": 401,
+    "/x/%2Fclosed": 400,
+    "/x/hidden": 404,
+    "/n/%37": 200,
+    "/n/x": 400,
+    "/mine/7": 200,
+    "/mine/closed": 400,
+    "/y/../x": 400,
+}
 
 
-@pytest.mark.story(variants=[("{name}", False, {}), ("{name} for a member with a sign-in", True, {"protocol": "forward"})])
+@pytest.mark.story(
+    variants=[("{name}", False, {}), ("{name} for a member with a sign-in", True, {"protocol": "forward"})]
+)
 def guards_services_hooks_and_the_backend_see_merged_slashes(world, _, is_member, protocol):
     def outcome(path):
         service.inputs.clear()
@@ -50,9 +70,14 @@ def guards_services_hooks_and_the_backend_see_merged_slashes(world, _, is_member
 
 @pytest.mark.story
 def merged_slashes_lead_to_no_other_document_and_no_other_tool(world, _):
-    tool = {"get": OPEN | {"operationId": "parts", "parameters": [{"name": "id", "in": "path", "schema": {"type": "string"}}]}}
+    tool = {
+        "get": OPEN
+        | {"operationId": "parts", "parameters": [{"name": "id", "in": "path", "schema": {"type": "string"}}]}
+    }
     paths = {"/o/{id}/parts": tool, "/o/parts": {"get": OPEN}}
-    gateway = serve(world, f"x-apim-merge-slashes: true\nx-apim-mcp: {{enabled: true}}\npaths: {json.dumps(paths)}", {"b": ANY})
+    gateway = serve(
+        world, f"x-apim-merge-slashes: true\nx-apim-mcp: {{enabled: true}}\npaths: {json.dumps(paths)}", {"b": ANY}
+    )
     assert statuses(gateway, "/a/o//parts", "/b/x", "/b//x", "//b/x") == [200, 401, 404, 404]
     assert "id" in failure(gateway, "parts", {"id": ""})
     return gateway

@@ -2,6 +2,7 @@
 
 curl plays the browser: it keeps cookies and follows redirects, over HTTP/1.1 and over HTTP/2 with TLS.
 """
+
 import contextlib
 import dataclasses
 import html
@@ -43,11 +44,19 @@ def options_of(name, prefix):
 @contextlib.contextmanager
 def application(world, port, *command, **environment):
     folder = tempfile.mkdtemp(dir=world.folder)
-    environment = {"PATH": f"{TOOLS}/bin:{os.environ['PATH']}", "HOME": folder, "PYTHONPATH": SOURCES,
-                   "PYTHONDONTWRITEBYTECODE": "1"} | environment
+    environment = {
+        "PATH": f"{TOOLS}/bin:{os.environ['PATH']}",
+        "HOME": folder,
+        "PYTHONPATH": SOURCES,
+        "PYTHONDONTWRITEBYTECODE": "1",
+    } | environment
     log = Path(folder, "application.log")
-    with log.open("wb") as out, subprocess.Popen(
-            command, cwd=folder, env=environment, stdout=out, stderr=out, start_new_session=True) as process:
+    with (
+        log.open("wb") as out,
+        subprocess.Popen(
+            command, cwd=folder, env=environment, stdout=out, stderr=out, start_new_session=True
+        ) as process,
+    ):
         try:
             wait("the application", lambda: process.poll() is not None or is_listening(port), START_SECONDS)
             assert process.poll() is None, log.read_text()[-3000:]
@@ -82,10 +91,29 @@ class Browser:
 
     def open(self, url, *options, body=None):
         """Calls a whole URL, or a path of the application. Each call claims to come from another address."""
-        command = ["curl", "-sSkL4", "--noproxy", "*", "-m", str(PATIENCE), self.protocol, "--interface", CALLER,
-                   "-b", self.jar, "-c", self.jar, "-H", f"X-Forwarded-For: {FORGED}", "-H", "Accept: text/html, */*",
-                   "-w", "\n%{response_code} %{url_effective} %header{location}", *options,
-                   self.root + url if url.startswith("/") else url]
+        command = [
+            "curl",
+            "-sSkL4",
+            "--noproxy",
+            "*",
+            "-m",
+            str(PATIENCE),
+            self.protocol,
+            "--interface",
+            CALLER,
+            "-b",
+            self.jar,
+            "-c",
+            self.jar,
+            "-H",
+            f"X-Forwarded-For: {FORGED}",
+            "-H",
+            "Accept: text/html, */*",
+            "-w",
+            "\n%{response_code} %{url_effective} %header{location}",
+            *options,
+            self.root + url if url.startswith("/") else url,
+        ]
         done = subprocess.run(command, input=body, capture_output=True, check=False)
         assert done.returncode == 0, (url, done.stderr)
         text, _, summary = done.stdout.decode().rpartition("\n")
@@ -112,8 +140,16 @@ class Browser:
     def converse(self, path, message, expected):
         """Sends a message over a WebSocket, and waits for a reply that contains the expected text."""
         cookies = "; ".join(f"{name}={value}" for name, (_, value) in self.cookies().items())
-        command = [TOOLS / "bin/python", "-B", SOURCES / "socket_client.py", "ws" + self.root[4:] + path, self.origin,
-                   cookies, message, expected]
+        command = [
+            TOOLS / "bin/python",
+            "-B",
+            SOURCES / "socket_client.py",
+            "ws" + self.root[4:] + path,
+            self.origin,
+            cookies,
+            message,
+            expected,
+        ]
         done = subprocess.run(command, capture_output=True, text=True, timeout=START_SECONDS, check=False)
         assert done.returncode == 0, done.stderr[-1000:]
 
@@ -129,11 +165,14 @@ def browsers(world, prefix, port, edit=lambda spec: None):
         gateway = without_cluster(world)
         with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
             gateway.process = subprocess.Popen(
-                [gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
+                [gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err
+            )
         try:
             wait("the gateway's health", gateway.is_healthy)
-            yield [Browser(world, "http", gateway.http, "--http1.1", prefix),
-                   Browser(world, "https", gateway.https, "--http2", prefix)]
+            yield [
+                Browser(world, "http", gateway.http, "--http1.1", prefix),
+                Browser(world, "https", gateway.https, "--http2", prefix),
+            ]
         finally:
             gateway.stop(signal.SIGQUIT)
         assert not gateway.findings() and site.requests == 0
@@ -189,10 +228,18 @@ def web_applications_fastapi_signs_in_and_serves_its_docs_an_upload_and_a_websoc
 @pytest.mark.story(variants=PLACES)
 def web_applications_spring_boot_signs_in_and_links_to_a_new_page(world, _, prefix):
     port = free_port()
-    command = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{TOOLS}/spring/classes:{TOOLS}/spring/lib/*",
-               "wiki.SpringWiki", "--server.address=127.0.0.1", f"--server.port={port}",
-               "--spring.main.cloud-platform=kubernetes",
-               "--spring.security.user.name=alice", "--spring.security.user.password=wonderland"]
+    command = [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-cp",
+        f"{TOOLS}/spring/classes:{TOOLS}/spring/lib/*",
+        "wiki.SpringWiki",
+        "--server.address=127.0.0.1",
+        f"--server.port={port}",
+        "--spring.main.cloud-platform=kubernetes",
+        "--spring.security.user.name=alice",
+        "--spring.security.user.password=wonderland",
+    ]
     with application(world, port, *command, *options_of("Spring Boot", prefix)), browsers(world, prefix, port) as each:
         for browser in each:
             form = browser.open("/me")
@@ -210,9 +257,17 @@ def web_applications_jupyter_signs_in_saves_a_file_and_runs_code(world, _, prefi
     def follow_table(spec):
         if "Remove `backendPath`" in table_row("Jupyter", prefix):
             del spec["routes"][-1]["backendPath"]
+
     port = free_port()
-    command = ["jupyter-server", "--allow-root", "--ip=127.0.0.1", f"--port={port}", "--ServerApp.port_retries=0",
-               "--IdentityProvider.token=wonderland", *options_of("Jupyter", prefix)]
+    command = [
+        "jupyter-server",
+        "--allow-root",
+        "--ip=127.0.0.1",
+        f"--port={port}",
+        "--ServerApp.port_retries=0",
+        "--IdentityProvider.token=wonderland",
+        *options_of("Jupyter", prefix),
+    ]
     with application(world, port, *command), browsers(world, prefix, port, follow_table) as each:
         for browser in each:
             assert browser.open(browser.root).url == browser.root + "/"
@@ -229,16 +284,23 @@ def web_applications_jupyter_signs_in_saves_a_file_and_runs_code(world, _, prefi
 
             kernel = browser.open("/api/kernels", *from_page, "-d", "{}").json()["id"]
             header = {"msg_id": "1", "session": "1", "username": "", "msg_type": "execute_request", "version": "5.3"}
-            request = {"channel": "shell", "header": header, "parent_header": {}, "metadata": {},
-                       "content": {"code": "print('result', 6 * 7)", "silent": False}}
+            request = {
+                "channel": "shell",
+                "header": header,
+                "parent_header": {},
+                "metadata": {},
+                "content": {"code": "print('result', 6 * 7)", "silent": False},
+            }
             browser.converse(f"/api/kernels/{kernel}/channels", json.dumps(request), "result 42")
 
 
 @pytest.mark.story
 def web_applications_that_do_not_know_their_prefix_need_rewrite_redirects(world, _):
     port = free_port()
-    with fastapi(world, port, ""), browsers(
-            world, PREFIX, port, lambda spec: spec["routes"][-1].update(rewriteRedirects=True)) as each:
+    with (
+        fastapi(world, port, ""),
+        browsers(world, PREFIX, port, lambda spec: spec["routes"][-1].update(rewriteRedirects=True)) as each,
+    ):
         for browser in each:
             page = fastapi_login(browser)
             assert (page.url, page.json()["user"]) == (browser.root + "/me/", "alice")

@@ -1,4 +1,5 @@
 """The manifests of docs/how-to/publish-a-model.md, with a real model and the official SDKs. Needs deploy/local/counterparts.sh llm."""
+
 import hashlib
 import json
 import re
@@ -17,17 +18,44 @@ KEY = "0123456789abcdef" * 4
 def model_start(world):
     port = free_port()
     with open(world.folder / "llama.log", "wb") as log:
-        world.servers.append(subprocess.Popen(
-            [TOOLS / "llama/bin/llama-server", "--model", TOOLS / "model.gguf", "--host", "127.0.0.1", "--port", str(port),
-             "--threads", "1", "--parallel", "1", "--ctx-size", "512", "--temp", "0"], stdout=log, stderr=log))
+        world.servers.append(
+            subprocess.Popen(
+                [
+                    TOOLS / "llama/bin/llama-server",
+                    "--model",
+                    TOOLS / "model.gguf",
+                    "--host",
+                    "127.0.0.1",
+                    "--port",
+                    str(port),
+                    "--threads",
+                    "1",
+                    "--parallel",
+                    "1",
+                    "--ctx-size",
+                    "512",
+                    "--temp",
+                    "0",
+                ],
+                stdout=log,
+                stderr=log,
+            )
+        )
     url = f"http://127.0.0.1:{port}"
-    wait("the model", lambda: subprocess.run(["curl", "-sf", f"{url}/health"], capture_output=True, check=False).returncode == 0)
+    wait(
+        "the model",
+        lambda: subprocess.run(["curl", "-sf", f"{url}/health"], capture_output=True, check=False).returncode == 0,
+    )
     return url
 
 
 def page_serve(world, backend):
     document, manifests = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/how-to/publish-a-model.md").read_text(), re.S)
-    for old, new in (("2000000", "1000"), ("http://llama:8080", backend), ("HASH", hashlib.sha256(KEY.encode()).hexdigest())):
+    for old, new in (
+        ("2000000", "1000"),
+        ("http://llama:8080", backend),
+        ("HASH", hashlib.sha256(KEY.encode()).hexdigest()),
+    ):
         manifests = manifests.replace(old, new)
     folder = world.folder / "model"
     folder.mkdir()

@@ -1,4 +1,5 @@
 """Each member of a shared gateway has its own limits, and the stored quotas of its dedicated gateway."""
+
 import re
 import signal
 import time
@@ -23,14 +24,20 @@ def quota(count):
 
 def replica_of(name, store, address="127.0.0.1", port=None):
     """Returns the variables that api-svc gives to the pods of this API or SharedGateway."""
-    return store.environment | {"GATEWAY_REPLICAS": f"{name}.mgw-replicas", "GATEWAY_BIND": address, "GATEWAY_REPLICAS_ADDRESS": address,
-                                "GATEWAY_REPLICAS_PORT": str(port or free_port())}
+    return store.environment | {
+        "GATEWAY_REPLICAS": f"{name}.mgw-replicas",
+        "GATEWAY_BIND": address,
+        "GATEWAY_REPLICAS_ADDRESS": address,
+        "GATEWAY_REPLICAS_PORT": str(port or free_port()),
+    }
 
 
 def replicas_start(world, store, count):
     name, port, addresses = f"shop{next(numbers)}", free_port(), ["127.0.1.2", "127.0.2.2"]
     world.names.names[f"{name}.mgw-replicas.default.svc.cluster.local"] = addresses
-    pods = [SharedPod(world, GATEWAY_CLIENT_BUDGET="0", **replica_of(name, store, address, port)) for address in addresses]
+    pods = [
+        SharedPod(world, GATEWAY_CLIENT_BUDGET="0", **replica_of(name, store, address, port)) for address in addresses
+    ]
     gateways = [twins_add(pod, quota(count)).gateway.start() for pod in pods]
     wait("replicas that know each other", lambda: all(here(gateway) == 2 for gateway in gateways))
     return gateways
@@ -46,14 +53,16 @@ def wait_for_store(gateway, n_members):
 
 def quotas_pid(gateway):
     children = proc_read(gateway.process.pid, f"task/{gateway.process.pid}/children").split()
-    pid, = (int(pid) for pid in children if "gateway-quotas" in proc_read(pid, "cmdline"))
+    (pid,) = (int(pid) for pid in children if "gateway-quotas" in proc_read(pid, "cmdline"))
     return pid
 
 
 @pytest.mark.story
 def no_level_of_limits_counts_for_another_member(world, _):
     three = edits.quota(3)["resourcePolicies"][0]["quota"]
-    pod = twins_add(SharedPod(world), {"policies": {"subscriptionPolicies": [{"Default": three}, {"Unauthenticated": three}]}})
+    pod = twins_add(
+        SharedPod(world), {"policies": {"subscriptionPolicies": [{"Default": three}, {"Unauthenticated": three}]}}
+    )
     gateway = pod.gateway.start()
     for name in NAMES:
         assert admitted(gateway, name, 5) == passed(gateway, f"/{name}/secured", 5, world.tokens.get(""))[0] == 3

@@ -1,4 +1,5 @@
 """Counts outlive their pods: by the handover, and in the store on the bus."""
+
 import contextlib
 import http.client
 import json
@@ -20,7 +21,9 @@ from support.world import PATIENCE, free_port, proc_read, running, wait
 
 def quota(world, count, version="v1.0.0"):
     """A daily one for each value of header X-User, and no other."""
-    c = json.loads(contract(world, {"getFile": "plan"}, [limit("plan", count) | {"per": "header", "perName": "x-user"}]))
+    c = json.loads(
+        contract(world, {"getFile": "plan"}, [limit("plan", count) | {"per": "header", "perName": "x-user"}])
+    )
     for tier in c["limits"]["subscription"]:
         tier["unitSeconds"] = 60
     for api in c["apis"]:
@@ -34,7 +37,10 @@ def children(gateway):
 
 
 def shared_kib(gateway):
-    return sum(int(re.search(r"Pss_Shmem: +(\d+)", proc_read(pid, "smaps_rollup"))[1]) for pid in children(gateway) + list(gateway.workers()))
+    return sum(
+        int(re.search(r"Pss_Shmem: +(\d+)", proc_read(pid, "smaps_rollup"))[1])
+        for pid in children(gateway) + list(gateway.workers())
+    )
 
 
 def users_passed(gateway, users):
@@ -44,7 +50,9 @@ def users_passed(gateway, users):
 
 def kill(r):
     for gateway in list(r.all):
-        children = subprocess.run(["pgrep", "-P", str(gateway.process.pid)], capture_output=True, text=True, check=True).stdout.split()
+        children = subprocess.run(
+            ["pgrep", "-P", str(gateway.process.pid)], capture_output=True, text=True, check=True
+        ).stdout.split()
         for pid in [*map(int, children), *processes(gateway)]:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
@@ -157,8 +165,14 @@ def ten_thousand_quotas_survive_a_kill(world, _):  # full (wide): it takes secon
 @pytest.mark.story
 def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
     with running(Store(world).start()) as store:
-        pod = Pod(world, edits.document(world.backend.port), **store.environment,
-                  GATEWAY_REPLICAS="alone", GATEWAY_REPLICAS_ADDRESS="127.0.0.1", GATEWAY_REPLICAS_PORT=str(free_port()))
+        pod = Pod(
+            world,
+            edits.document(world.backend.port),
+            **store.environment,
+            GATEWAY_REPLICAS="alone",
+            GATEWAY_REPLICAS_ADDRESS="127.0.0.1",
+            GATEWAY_REPLICAS_PORT=str(free_port()),
+        )
         gateway = pod.gateway.start()
         assert gateway.metric("gateway_quota_store_up") and not store.gateways()
         assert not any("gateway-quotas" in proc_read(pid, "cmdline") for pid in children(gateway))
@@ -188,7 +202,10 @@ def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):  # ful
         sent = store.gateways()[0]["in_msgs"]
         batch = store.batches()[-1]
         other = Client(store.port, "shop", "")
-        other.say(f"PUB {store.api('MSG.GET', {'seq': 1})['message']['subject']} {len(batch)}", batch[:26] + (8).to_bytes(6, "big") + batch[32:])
+        other.say(
+            f"PUB {store.api('MSG.GET', {'seq': 1})['message']['subject']} {len(batch)}",
+            batch[:26] + (8).to_bytes(6, "big") + batch[32:],
+        )
         wait("two reads", lambda: store.gateways()[0]["in_msgs"] == sent + 2)
         assert passed(idle, PATH, 5)[0] == 2
         return r.end()

@@ -1,4 +1,5 @@
 """Refusals that the SDKs of language models must understand."""
+
 import json
 
 import pytest
@@ -28,7 +29,9 @@ def a_mistyped_bearer_key_is_refused_like_any_wrong_key(world, _):
     gateway = world.gateway(contract(world, text + "x-apim-security: [keys]"))
     gateway.write_credentials("keys", consumers(consumer("ann", "right-key")))
     gateway.start()
-    responses = [call(gateway, "/a/x", headers) for headers in ({"Authorization": "Bearer wrong-key"}, {"api_key": "wrong-key"})]
+    responses = [
+        call(gateway, "/a/x", headers) for headers in ({"Authorization": "Bearer wrong-key"}, {"api_key": "wrong-key"})
+    ]
     assert [json.loads(response.body)["fault"]["code"] for response in responses] == [900901, 900901]
     assert len({line["reason"] for line in gateway.logged("/a/x", 2)}) == 1
     assert call(gateway, "/a/x", {"Authorization": "Bearer right-key"}).status == 200

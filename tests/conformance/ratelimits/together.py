@@ -1,4 +1,5 @@
 """With countTogether, the routes and operations that name a limit share one counter."""
+
 import json
 import signal
 
@@ -21,8 +22,11 @@ LISTED = {"rateLimits": ["sign-ins"]}
 def stage(world, names, limit, **fields):
     """Each name becomes an open route that lists the limit. All other paths have no limit of their own."""
     routes = [{"path": f"/{name}/*", "open": True} | LISTED for name in names] + [{"path": "/*", "open": True}]
-    return {"version": 10, "policies": {"resourcePolicies": [{"sign-ins": limit}]},
-            "api": {"backends": [{"url": url(world.backend.port)}], "routes": routes} | fields}
+    return {
+        "version": 10,
+        "policies": {"resourcePolicies": [{"sign-ins": limit}]},
+        "api": {"backends": [{"url": url(world.backend.port)}], "routes": routes} | fields,
+    }
 
 
 def serve(world, is_member, conf):
@@ -67,8 +71,14 @@ def a_call_counts_once_if_the_api_lists_the_limit_too(world, _, is_member):
 @pytest.mark.story
 def each_document_and_each_member_counts_for_itself(world, _):
     def document(name):
-        return json.dumps({"openapi": "3.0.3", "info": {"title": name, "version": "1"}, "x-wso2-basePath": f"/{name}",
-                           "paths": {"/one/x": {"get": {}}, "/two/{id}": {"get": {}}}})
+        return json.dumps(
+            {
+                "openapi": "3.0.3",
+                "info": {"title": name, "version": "1"},
+                "x-wso2-basePath": f"/{name}",
+                "paths": {"/one/x": {"get": {}}, "/two/{id}": {"get": {}}},
+            }
+        )
 
     conf = stage(world, [], daily(3, countTogether=True), operations=[{"match": "*", "open": True} | LISTED])
     del conf["api"]["routes"]

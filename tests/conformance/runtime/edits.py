@@ -1,4 +1,5 @@
 """A running gateway takes a new stage and new credentials in place."""
+
 import hashlib
 import http.client
 import json
@@ -25,7 +26,9 @@ def connect(gateway):
 
 
 def call(connection, method, path, body=None, **headers):
-    connection.request(method, path, body, {"Content-Type": "application/json"} | {k.replace("_", "-"): v for k, v in headers.items()})
+    connection.request(
+        method, path, body, {"Content-Type": "application/json"} | {k.replace("_", "-"): v for k, v in headers.items()}
+    )
     response = connection.getresponse()
     response.text = response.read()
     return response
@@ -46,12 +49,16 @@ def an_idle_gateway_sleeps(world, _):
     pids = [gateway.process.pid, *gateway.workers()]
 
     def wake_ups():
-        return [int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", Path(f"/proc/{pid}/status").read_text(), re.M)[1]) for pid in pids]
+        return [
+            int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", Path(f"/proc/{pid}/status").read_text(), re.M)[1])
+            for pid in pids
+        ]
 
     def sleeps():
         before, since = wake_ups(), time.monotonic()
         wait("the launcher to look three times", lambda: wake_ups()[0] >= before[0] + 3)
         return all(now - then < 8 * (time.monotonic() - since) for now, then in zip(wake_ups(), before, strict=True))
+
     wait("fewer than eight wake-ups a second", sleeps)
 
 
@@ -69,7 +76,11 @@ def an_edit_reaches_kept_connections_and_not_a_call_in_progress(world, _):
         first_socket = kept.sock
         name = pod.edit(api=marked("new"))
         response = call(kept, "GET", "/shop/open")
-        assert (response.headers["X-Apim-Revision"], response.headers["X-Mark"], kept.sock) == (name, "new", first_socket)
+        assert (response.headers["X-Apim-Revision"], response.headers["X-Mark"], kept.sock) == (
+            name,
+            "new",
+            first_socket,
+        )
         http2.send(h2.frame(h2.HEADERS, h2.END_STREAM | h2.END_HEADERS, 3, h2.get(b"/shop/open")))
         streams.expect(http2.socket, b'"new"')
         backend.release.set()
@@ -87,13 +98,22 @@ def an_edit_switches_on_what_the_start_did_not_have(world, _):
     tool_call = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "get_open"}})
 
     def observed():
-        return (call(c, "POST", "/shop/body", large).status,
-                call(c, "GET", "/shop/files/special/big", Accept_Encoding="gzip").headers["Content-Encoding"],
-                b'"result"' in call(c, "POST", "/shop/mcp", tool_call, Accept="application/json, text/event-stream").text,
-                json.loads(call(c, "GET", "/shop/open").text)["port"])
+        return (
+            call(c, "POST", "/shop/body", large).status,
+            call(c, "GET", "/shop/files/special/big", Accept_Encoding="gzip").headers["Content-Encoding"],
+            b'"result"' in call(c, "POST", "/shop/mcp", tool_call, Accept="application/json, text/event-stream").text,
+            json.loads(call(c, "GET", "/shop/open").text)["port"],
+        )
+
     assert observed() == (200, None, False, world.backend.port)
-    pod.edit(api={"validation": {"requests": "enforce"}, "compression": True, "mcp": {"enabled": True},
-                  "backends": [{"url": f"https://tls.test:{world.tls.port}"}]})
+    pod.edit(
+        api={
+            "validation": {"requests": "enforce"},
+            "compression": True,
+            "mcp": {"enabled": True},
+            "backends": [{"url": f"https://tls.test:{world.tls.port}"}],
+        }
+    )
     assert observed() == (400, "gzip", True, world.tls.port), observed()
     pod.edit()
     assert observed() == (200, None, False, world.backend.port)
@@ -103,8 +123,15 @@ def an_edit_switches_on_what_the_start_did_not_have(world, _):
 @pytest.mark.story
 def an_edit_ends_cached_tokens_responses_and_trust(world, _):
     api = {"backends": [{"url": f"https://tls.test:{world.untrusted.port}"}]}
-    pod = Pod(world, document(1) | {"x-wso2-response-cache": {"enabled": True}},
-              {"api": api | marked("red"), "certificates": [{"name": "own", "pem": (world.folder / "untrusted.crt").read_text()}]}, GATEWAY_WORKERS="1")
+    pod = Pod(
+        world,
+        document(1) | {"x-wso2-response-cache": {"enabled": True}},
+        {
+            "api": api | marked("red"),
+            "certificates": [{"name": "own", "pem": (world.folder / "untrusted.crt").read_text()}],
+        },
+        GATEWAY_WORKERS="1",
+    )
     gateway, bearer = pod.gateway.start(), world.tokens.get("")
     for _ in range(2):
         assert get(gateway, "/shop/secured", bearer)[0] == 200
@@ -132,7 +159,11 @@ def an_edit_keeps_counts_and_metrics(world, _):
 
 @pytest.mark.story
 def an_edit_keeps_a_breaker_open(world, _):
-    breaker = {"rollingWindow": {"requestVolumeThreshold": 2, "timeWindowInMillis": 100000}, "resetTimeInMillis": 1000000, "statusCodes": [500]}
+    breaker = {
+        "rollingWindow": {"requestVolumeThreshold": 2, "timeWindowInMillis": 100000},
+        "resetTimeInMillis": 1000000,
+        "statusCodes": [500],
+    }
     with running(Backend()) as backend:
         backend.always = 500
         pod = Pod(world, document(backend.port, advanceEndpointConfig={"circuitBreaker": breaker}), GATEWAY_WORKERS="1")
@@ -145,8 +176,13 @@ def an_edit_keeps_a_breaker_open(world, _):
 
 @pytest.mark.story
 def an_edit_sends_a_login_only_to_the_backends_that_it_names(world, _):
-    pod = Pod(world, document(world.backend.port), GATEWAY_LOGIN_0_backends=url(world.backend.port), GATEWAY_LOGIN_0_username="u",
-              GATEWAY_LOGIN_0_password="p")
+    pod = Pod(
+        world,
+        document(world.backend.port),
+        GATEWAY_LOGIN_0_backends=url(world.backend.port),
+        GATEWAY_LOGIN_0_username="u",
+        GATEWAY_LOGIN_0_password="p",
+    )
     gateway = pod.gateway.start()
     for backend, is_sent in ((f"https://tls.test:{world.tls.port}", False), (url(world.backend.port), True)):
         pod.edit(api={"backends": [{"url": backend}]})
@@ -160,10 +196,16 @@ def an_edit_that_is_unusable_is_refused_with_its_cause(world, _):
     pod = Pod(world, document(world.backend.port))
     gateway = pod.gateway.start()
     name = pod.edit(api=marked("good"))
-    for conf, reason, text in (({"api": {"rateLimits": ["missing"]}}, "StageInvalid", "missing"),
-                               ({"unknown": 1}, "StageInvalid", "unknown"),
-                               ({"settings": {"http2": False}}, "RestartRequired", "HTTP/2 off"),
-                               ({"api": {"security": ["late"]}, "securities": [{"name": "late", "type": "basic"}]}, "CredentialsUnavailable", "late.json")):
+    for conf, reason, text in (
+        ({"api": {"rateLimits": ["missing"]}}, "StageInvalid", "missing"),
+        ({"unknown": 1}, "StageInvalid", "unknown"),
+        ({"settings": {"http2": False}}, "RestartRequired", "HTTP/2 off"),
+        (
+            {"api": {"security": ["late"]}, "securities": [{"name": "late", "type": "basic"}]},
+            "CredentialsUnavailable",
+            "late.json",
+        ),
+    ):
         refusal = pod.refusal(pod.offer(**conf))
         assert refusal and refusal["reason"] == reason and text in refusal["message"], refusal
         assert call(connect(gateway), "GET", "/shop/open").headers["X-Apim-Revision"] == name
@@ -232,7 +274,7 @@ def an_edit_outlives_a_reload_a_crash_and_a_restart(world, _):
     wait("the certificate", lambda: pod.report().get("files", {}).get(f"{gateway.folder}/tls/tls.crt") == digest)
     assert call(connect(gateway), "GET", "/shop/open").headers["X-Mark"] == "new"
     wait("the old worker's end", lambda: len(gateway.workers()) == 1)
-    worker, = gateway.workers()
+    (worker,) = gateway.workers()
     os.kill(int(worker), signal.SIGKILL)
     wait("another worker", lambda: gateway.workers() - {worker})
     assert call(connect(gateway), "GET", "/shop/open").headers["X-Mark"] == "new"
@@ -245,11 +287,18 @@ def an_edit_outlives_a_reload_a_crash_and_a_restart(world, _):
 
 @pytest.mark.story
 def an_edit_of_credentials_is_reported_and_needs_no_valid_stage(world, _):
-    pod = Pod(world, document(world.backend.port), {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]})
+    pod = Pod(
+        world,
+        document(world.backend.port),
+        {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]},
+    )
     gateway = pod.gateway.start()
 
     def statuses():
-        return [get(gateway, "/shop/secured", headers={"Authorization": basic("admin", p)})[0] for p in ("admin", "fresh")]
+        return [
+            get(gateway, "/shop/secured", headers={"Authorization": basic("admin", p)})[0] for p in ("admin", "fresh")
+        ]
+
     assert pod.refusal(pod.offer(unknown=1))
     with paused(int(gateway.workers().pop())):
         gateway.write_credentials("users", users(("admin", "fresh")))
@@ -268,19 +317,33 @@ def an_edit_frees_a_revision_with_calls_of_its_own_under_way(world, _):
     with running(Backend(), publishing(world)) as (manager, issuer):
         opaque = {"name": "km", "type": "oauth", "endpoint": url(manager.port)}
         api = {"security": ["km"], "validation": {"requests": "enforce"}}
-        pod = Pod(world, document(world.backend.port), {"api": api, "securities": [opaque]}, GATEWAY_WORKERS="1",
-                  OTEL_EXPORTER_OTLP_ENDPOINT=url(world.backend.port))
+        pod = Pod(
+            world,
+            document(world.backend.port),
+            {"api": api, "securities": [opaque]},
+            GATEWAY_WORKERS="1",
+            OTEL_EXPORTER_OTLP_ENDPOINT=url(world.backend.port),
+        )
         gateway = pod.gateway.start()
         pod.edit()
         gone, patient = h2.Http2(gateway.https), connect(gateway)
-        gone.send(h2.frame(h2.HEADERS, h2.END_STREAM | h2.END_HEADERS, 1, h2.get(b"/shop/secured") + h2.literal(b"authorization", b"Bearer good-held")))
+        gone.send(
+            h2.frame(
+                h2.HEADERS,
+                h2.END_STREAM | h2.END_HEADERS,
+                1,
+                h2.get(b"/shop/secured") + h2.literal(b"authorization", b"Bearer good-held"),
+            )
+        )
         wait("the first introspection", lambda: manager.asked)
         pod.edit()
         patient.request("GET", "/shop/secured", headers={"Authorization": "Bearer good-held"})
         wait("an introspection by the new revision", lambda: len(manager.asked) == 2)
         gone.close()
         issuer.hold.clear()
-        pod.offer(api={"security": ["km", "default-security-jwt"]}, securities=[opaque, jwt({"jwksUrl": url(issuer.port)})])
+        pod.offer(
+            api={"security": ["km", "default-security-jwt"]}, securities=[opaque, jwt({"jwksUrl": url(issuer.port)})]
+        )
         wait("a fetch of keys", lambda: issuer.asked)
         pod.edit()
         issuer.hold.set()

@@ -1,4 +1,5 @@
 """The manifests of a cluster, served by `gateway FOLDER`."""
+
 import hashlib
 import http.client
 import json
@@ -29,14 +30,27 @@ spec:
 
 def document(*open_paths):
     paths = {path: {"get": {"x-wso2-disable-security": True}} for path in ("/open", *open_paths)}
-    return json.dumps({
-        "openapi": "3.0.0", "info": {"title": "Orders", "version": "1"}, "x-wso2-basePath": "/orders",
-        "x-wso2-production-endpoints": {"urls": ["http://orders.shop:8000/v2"]},
-        "components": {"securitySchemes": {"users": {"type": "http", "scheme": "basic"},
-                                           "keys": {"type": "apiKey", "in": "header", "name": "X-Key"}}},
-        "paths": paths | {"/users": {"get": {"security": [{"users": []}]}},
-                          "/keys": {"get": {"security": [{"keys": []}]}},
-                          "/limited": {"get": {"x-wso2-disable-security": True, "x-wso2-throttling-tier": "two"}}}}, indent=1)
+    return json.dumps(
+        {
+            "openapi": "3.0.0",
+            "info": {"title": "Orders", "version": "1"},
+            "x-wso2-basePath": "/orders",
+            "x-wso2-production-endpoints": {"urls": ["http://orders.shop:8000/v2"]},
+            "components": {
+                "securitySchemes": {
+                    "users": {"type": "http", "scheme": "basic"},
+                    "keys": {"type": "apiKey", "in": "header", "name": "X-Key"},
+                }
+            },
+            "paths": paths
+            | {
+                "/users": {"get": {"security": [{"users": []}]}},
+                "/keys": {"get": {"security": [{"keys": []}]}},
+                "/limited": {"get": {"x-wso2-disable-security": True, "x-wso2-throttling-tier": "two"}},
+            },
+        },
+        indent=1,
+    )
 
 
 def manifests(world, name):
@@ -50,17 +64,37 @@ def manifests(world, name):
 
 @pytest.mark.story
 def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
-    example = "---\n".join(block.split("```")[0] for block in pathlib.Path("README.md").read_text().split("```yaml\n")[1:])
+    example = "---\n".join(
+        block.split("```")[0] for block in pathlib.Path("README.md").read_text().split("```yaml\n")[1:]
+    )
     folder = world.folder / "readme"
     folder.mkdir()
-    (folder / "openapi.json").write_text(json.dumps({"openapi": "3.1.0", "info": {"title": "FastAPI", "version": "0.1.0"}, "paths": {
-        "/items/{id}": {"get": {"parameters": [{"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}]}}}}))
+    (folder / "openapi.json").write_text(
+        json.dumps(
+            {
+                "openapi": "3.1.0",
+                "info": {"title": "FastAPI", "version": "0.1.0"},
+                "paths": {
+                    "/items/{id}": {
+                        "get": {
+                            "parameters": [
+                                {"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}
+                            ]
+                        }
+                    }
+                },
+            }
+        )
+    )
     with running(Issuer()) as issuer, running(Backend()) as web:
         name = f"http://127.0.0.1:{issuer.port}"
         issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
         issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
-        for theirs, ours in (("https://login.example/realms/shop", name), ("http://orders-app:8000", "http://orders.shop:8000"),
-                             ("http://web:3000", f"http://127.0.0.1:{web.port}")):
+        for theirs, ours in (
+            ("https://login.example/realms/shop", name),
+            ("http://orders-app:8000", "http://orders.shop:8000"),
+            ("http://web:3000", f"http://127.0.0.1:{web.port}"),
+        ):
             assert theirs in example
             example = example.replace(theirs, ours)
         (folder / "manifests.yaml").write_text(example)
@@ -70,7 +104,13 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
             return get(gateway, path, audience and token(world, "P-256", "ES256", "k", iss=name, aud=audience))[0]
 
         gateway = serve(world, folder, "--api", "shop")
-        calls = ("/cart", None), ("/api/products/7", None), ("/api/orders", None), ("/api/orders", "other"), ("/api/orders", "orders")
+        calls = (
+            ("/cart", None),
+            ("/api/products/7", None),
+            ("/api/orders", None),
+            ("/api/orders", "other"),
+            ("/api/orders", "orders"),
+        )
         assert [status(gateway, *call) for call in calls] == [200, 200, 401, 401, 200]
         assert web.requests == 1
         gateway.stop()
@@ -85,7 +125,9 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
     gateway = serve(world, manifests(world, "served"))
     status, body = get(gateway, "/orders/open")
     assert (status, json.loads(body)["target"]) == (200, "/v2/open"), body
-    assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, {"Authorization": basic("alice", "x")}, ALICE)] == [401, 401, 200]
+    assert [
+        get(gateway, "/orders/users", headers=h)[0] for h in ({}, {"Authorization": basic("alice", "x")}, ALICE)
+    ] == [401, 401, 200]
     status, key = ask_for_key(gateway, ALICE["Authorization"])
     assert (status, get(gateway, "/orders/keys", headers={"X-Key": key})[0]) == (200, 200)
     assert 429 in [get(gateway, "/orders/limited")[0] for _ in range(5)]
@@ -124,7 +166,9 @@ def a_laptop_serves_a_document_in_several_files(world, _):
     root["paths"]["/split"] = {"$ref": "paths/split.yaml"}
     (folder / "openapi.json").write_text(json.dumps(root | {"x-apim-validation": {"requests": "enforce"}}))
     (folder / "paths").mkdir()
-    (folder / "paths/split.yaml").write_text("get: {x-wso2-disable-security: true, parameters: [{name: n, in: query, schema: {$ref: ../n.yaml}}]}")
+    (folder / "paths/split.yaml").write_text(
+        "get: {x-wso2-disable-security: true, parameters: [{name: n, in: query, schema: {$ref: ../n.yaml}}]}"
+    )
     (folder / "n.yaml").write_text("type: integer")
     gateway = serve(world, folder)
     assert [get(gateway, f"/orders/split?n={n}")[0] for n in ("1", "x")] == [200, 400]
@@ -164,6 +208,7 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
                 socket.create_connection(("127.0.0.1", gateway.http), PATIENCE).close()
             except OSError as error:
                 refused.append(error)
+
     thread = threading.Thread(target=connect)
     thread.start()
     try:
@@ -171,7 +216,10 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
         save(folder / "openapi.json", json.dumps(mutual))
         wait("the new operation", lambda: get(gateway, "/orders/new")[0] == 200)
         save(folder / "securities.yaml", SECURITIES.replace("wonderland", "looking-glass"))
-        wait("the new password", lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200)
+        wait(
+            "the new password",
+            lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200,
+        )
     finally:
         done.set()
         thread.join()
@@ -192,11 +240,20 @@ def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
     printed(gateway, "gateway: serving", 2)
     assert [get(gateway, path, connection=kept)[0] for path in ("/orders/new", "/orders/limited")] == [200, 429]
 
-    issuer = {"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "login"},
-              "spec": {"type": "JWT", "securityConfig": [{"issuer": f"https://127.0.0.1:{world.refused}", "audience": "orders"}]}}
+    issuer = {
+        "apiVersion": "wso2.com/v1alpha1",
+        "kind": "Security",
+        "metadata": {"name": "login"},
+        "spec": {
+            "type": "JWT",
+            "securityConfig": [{"issuer": f"https://127.0.0.1:{world.refused}", "audience": "orders"}],
+        },
+    }
     save(folder / "api.yaml", API + "  security: [login]\n---\n" + json.dumps(issuer))
     printed(gateway, "the last valid state is served")
-    assert "gateway: cannot fetch the keys of the new issuer" in gateway.err_path.read_text(), gateway.err_path.read_text()
+    assert "gateway: cannot fetch the keys of the new issuer" in gateway.err_path.read_text(), (
+        gateway.err_path.read_text()
+    )
     assert get(gateway, "/orders/users", headers=ALICE, connection=kept)[0] == 200
     assert gateway.stop(signal.SIGQUIT) == 0
 
@@ -205,10 +262,12 @@ def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
 def a_laptop_keeps_the_last_valid_state(world, _):
     folder = manifests(world, "broken")
     gateway = serve(world, folder, "--watch")
-    edits = [("api.yaml", API + "  mode: [", "api.yaml: line"),
-             ("securities.yaml", SECURITIES + "  x: [", "securities.yaml: line"),
-             ("openapi.json", document()[:-9], "openapi.json: line"),
-             ("securities.yaml", SECURITIES.replace("hour", "fortnight"), "fortnight")]
+    edits = [
+        ("api.yaml", API + "  mode: [", "api.yaml: line"),
+        ("securities.yaml", SECURITIES + "  x: [", "securities.yaml: line"),
+        ("openapi.json", document()[:-9], "openapi.json: line"),
+        ("securities.yaml", SECURITIES.replace("hour", "fortnight"), "fortnight"),
+    ]
     for n, (name, text, message) in enumerate(edits, 1):
         valid = (folder / name).read_text()
         save(folder / name, text)
@@ -228,11 +287,16 @@ def a_laptop_takes_access_away_beside_a_mistake(world, _):
     changed = SECURITIES.replace("wonderland", "fresh")
     users = "type: basic, securityConfig: [{credentials: alice}"
     # Each edit has the statuses of the old and of the new password.
-    edits = [(SECURITIES.replace("{name: alice}", "{name: bob}"), API, [401, 401]),
-             (changed.replace(users, users + ", {credentials: missing}"), API, [401, 200]),
-             (changed, API + "  mode: [", [401, 200]),
-             (SECURITIES.replace("type: basic", "deny: [{claim: sub, values: [alice]}], type: basic"),
-              API + "  unknown: 1", [403, 401])]
+    edits = [
+        (SECURITIES.replace("{name: alice}", "{name: bob}"), API, [401, 401]),
+        (changed.replace(users, users + ", {credentials: missing}"), API, [401, 200]),
+        (changed, API + "  mode: [", [401, 200]),
+        (
+            SECURITIES.replace("type: basic", "deny: [{claim: sub, values: [alice]}], type: basic"),
+            API + "  unknown: 1",
+            [403, 401],
+        ),
+    ]
 
     def statuses():
         return [get(gateway, "/orders/users", headers=headers)[0] for headers in (ALICE, fresh)]
@@ -285,11 +349,15 @@ def a_laptop_names_what_is_wrong_with_its_flags(world, _):
     folder = manifests(world, "flags")
     gateway = without_cluster(world)
     assert gateway.run("--check", folder).returncode == 0
-    assert subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, check=False).returncode == 0
+    assert (
+        subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, check=False).returncode == 0
+    )
     (folder / "second.yaml").write_text(API.replace("name: orders,", "name: second,"))
-    for flags, status, message in (((), 1, "choose one of orders, second with --api"),
-                                   (("--api", "second", "--backend", "localhost:8000"), 1, "expected a URL"),
-                                   (("--api", "second", "--backend", "ordres=http://localhost"), 1, "the backends are: orders.shop:8000"),
-                                   (("--wacht",), 2, "--wacht")):
+    for flags, status, message in (
+        ((), 1, "choose one of orders, second with --api"),
+        (("--api", "second", "--backend", "localhost:8000"), 1, "expected a URL"),
+        (("--api", "second", "--backend", "ordres=http://localhost"), 1, "the backends are: orders.shop:8000"),
+        (("--wacht",), 2, "--wacht"),
+    ):
         done = gateway.run(folder, *flags)
         assert done.returncode == status and message in done.stderr, done

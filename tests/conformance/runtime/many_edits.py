@@ -1,4 +1,5 @@
 """The memory of revisions that open streams keep alive."""
+
 import contextlib
 import itertools
 
@@ -14,7 +15,9 @@ SHIPPED_LIMIT_MIB = 128
 
 @pytest.mark.story
 def many_edits_with_open_streams_fit_the_memory_limit(world, _):
-    gateway, memory = edit_under_load(world, 100, {"properties": {f"p{i}": {"type": "string", "maxLength": i + 1} for i in range(1000)}})
+    gateway, memory = edit_under_load(
+        world, 100, {"properties": {f"p{i}": {"type": "string", "maxLength": i + 1} for i in range(1000)}}
+    )
     print(f"# 100 edits, 300 streams: {memory:.0f} MiB", flush=True)
     assert memory < SHIPPED_LIMIT_MIB / 2, memory
     return gateway

@@ -1,4 +1,5 @@
 """A gateway reports each renewed certificate, because api-svc waits for that before the API is ready."""
+
 import hashlib
 import ssl
 
@@ -18,7 +19,10 @@ def a_renewal_stays_confirmed_when_an_old_worker_reads_the_portals_list_late(wor
     certificate, live_list = gateway.folder / "tls/tls.crt", gateway.folder / "run/live"
 
     def is_confirmed():
-        return pod.report().get("files", {}).get(str(certificate)) == hashlib.sha256(certificate.read_bytes()).hexdigest()[:16]
+        return (
+            pod.report().get("files", {}).get(str(certificate))
+            == hashlib.sha256(certificate.read_bytes()).hexdigest()[:16]
+        )
 
     renew(certificate.parent, "first")
     with running(Portal(port)) as portal:

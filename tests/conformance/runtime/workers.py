@@ -1,4 +1,5 @@
 """Stories of what the workers of a gateway share: time, standard output, the run folder."""
+
 import http.client
 import json
 import os
@@ -37,7 +38,9 @@ def hammer(gateway, path, connections, seconds):
 
 @pytest.mark.story
 def a_limit_per_second_is_exact_in_two_workers(world, _):
-    gateway = world.gateway(contract(world, {"getFile": "fifty"}, [limit("fifty", 50, 1)]), GATEWAY_CLIENT_BUDGET="0").start()
+    gateway = world.gateway(
+        contract(world, {"getFile": "fifty"}, [limit("fifty", 50, 1)]), GATEWAY_CLIENT_BUDGET="0"
+    ).start()
     started = time.time()
     n = hammer(gateway, "/store/v1.0.0/files/x", 512, 5)
     windows = int(time.time()) - int(started) + 1
@@ -73,9 +76,48 @@ def a_check_leaves_nothing_behind(world, _):
 def make_authority(world, name):
     """A CA and a client that it vouches for."""
     at = world.folder / name
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-days", "2", "-keyout", f"{at}-ca.key", "-out", f"{at}-ca.crt")
-    openssl("req", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN=client of {name}", "-keyout", f"{at}.key", "-out", f"{at}.csr")
-    openssl("x509", "-req", "-in", f"{at}.csr", "-CA", f"{at}-ca.crt", "-CAkey", f"{at}-ca.key", "-CAcreateserial", "-days", "2", "-out", f"{at}.crt")
+    openssl(
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        f"/CN={name}",
+        "-days",
+        "2",
+        "-keyout",
+        f"{at}-ca.key",
+        "-out",
+        f"{at}-ca.crt",
+    )
+    openssl(
+        "req",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        f"/CN=client of {name}",
+        "-keyout",
+        f"{at}.key",
+        "-out",
+        f"{at}.csr",
+    )
+    openssl(
+        "x509",
+        "-req",
+        "-in",
+        f"{at}.csr",
+        "-CA",
+        f"{at}-ca.crt",
+        "-CAkey",
+        f"{at}-ca.key",
+        "-CAcreateserial",
+        "-days",
+        "2",
+        "-out",
+        f"{at}.crt",
+    )
     return Path(f"{at}-ca.crt"), ("--cert", f"{at}.crt", "--key", f"{at}.key")
 
 
@@ -85,9 +127,17 @@ def a_client_authority_that_is_removed_is_trusted_no_longer(world, _):  # full (
     trust.mkdir()
     (old, of_old), (new, of_new) = make_authority(world, "old"), make_authority(world, "new")
     (trust / "ca.crt").write_bytes(old.read_bytes())
-    gateway = world.gateway(compile_documents(world, {"a.yaml": document(
-        "A", "/a", "x-wso2-mutual-ssl: mandatory\nx-wso2-disable-security: true\npaths: {/x: {get: {}}}")}),
-        GATEWAY_CLIENT_TRUST_DIR=str(trust)).start()
+    gateway = world.gateway(
+        compile_documents(
+            world,
+            {
+                "a.yaml": document(
+                    "A", "/a", "x-wso2-mutual-ssl: mandatory\nx-wso2-disable-security: true\npaths: {/x: {get: {}}}"
+                )
+            },
+        ),
+        GATEWAY_CLIENT_TRUST_DIR=str(trust),
+    ).start()
     seen = lambda: (curl(gateway, "/a/x", *of_old)[0], curl(gateway, "/a/x", *of_new)[0])
     assert seen() == (200, 401), seen()
     shown = ssl.get_server_certificate(("127.0.0.1", gateway.https))

@@ -2,6 +2,7 @@
 
 CREDENTIALS is {"headers": {…}}, or {"id": …, "secret": …, "issuer": …} of an OAuth client, which signs in where the endpoint's metadata says.
 """
+
 import asyncio
 import json
 import sys
@@ -30,13 +31,28 @@ class Storage:
 
 async def main(url, mode, credentials, tool, arguments):
     given = json.loads(credentials)
-    auth = ClientCredentialsOAuthProvider(url, Storage(), given["id"], given["secret"], issuer=given["issuer"]) if "id" in given else None
-    async with (httpx2.AsyncClient(headers=given.get("headers"), auth=auth, timeout=30) as http,
-                Client(streamable_http_client(url, http_client=http), mode=mode) as client):
+    auth = (
+        ClientCredentialsOAuthProvider(url, Storage(), given["id"], given["secret"], issuer=given["issuer"])
+        if "id" in given
+        else None
+    )
+    async with (
+        httpx2.AsyncClient(headers=given.get("headers"), auth=auth, timeout=30) as http,
+        Client(streamable_http_client(url, http_client=http), mode=mode) as client,
+    ):
         listed = await client.list_tools()
         result = await client.call_tool(tool, json.loads(arguments))
-        print(json.dumps({"version": client.protocol_version, "tools": [t.name for t in listed.tools], "isError": bool(result.is_error),
-                          "structured": result.structured_content, "text": result.content[0].text}))
+        print(
+            json.dumps(
+                {
+                    "version": client.protocol_version,
+                    "tools": [t.name for t in listed.tools],
+                    "isError": bool(result.is_error),
+                    "structured": result.structured_content,
+                    "text": result.content[0].text,
+                }
+            )
+        )
 
 
 asyncio.run(main(*sys.argv[1:]))

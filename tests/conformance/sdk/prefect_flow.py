@@ -1,4 +1,5 @@
 """Runs a flow with Prefect's client against $PREFECT_API_URL. Prints the result of each step."""
+
 import time
 
 from prefect import flow, get_client, task

@@ -1,4 +1,5 @@
 """server.py PORT: a team's own MCP server, written with the official SDK. It knows nothing about tokens."""
+
 import sys
 
 from mcp.server.mcpserver import MCPServer

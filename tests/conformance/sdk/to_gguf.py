@@ -1,4 +1,5 @@
 """to_gguf.py MODEL FILE: converts a SmolLM2 model from Hugging Face for llama.cpp, whose own converter needs PyTorch."""
+
 import json
 import sys
 import tempfile
@@ -18,7 +19,7 @@ def tensors_read(path):
     for name, entry in entries.items():
         assert entry["dtype"] == "BF16", entry
         first, end = entry["data_offsets"]
-        halves = numpy.frombuffer(data[start + first:start + end], numpy.uint16)
+        halves = numpy.frombuffer(data[start + first : start + end], numpy.uint16)
         yield name, (halves.astype(numpy.uint32) << 16).view(numpy.float32).reshape(entry["shape"])
 
 
@@ -37,7 +38,9 @@ def model_add(writer, folder):
     for name, values in tensors_read(folder / "model.safetensors"):
         if n_heads := heads.get(name.split(".")[-2]):  # llama.cpp interleaves the halves of each head
             values = values.reshape(n_heads, 2, -1, values.shape[1]).swapaxes(1, 2).reshape(values.shape)
-        writer.add_tensor(names.get_name(name, try_suffixes=(".weight",)), values.astype(numpy.float16) if values.ndim > 1 else values)
+        writer.add_tensor(
+            names.get_name(name, try_suffixes=(".weight",)), values.astype(numpy.float16) if values.ndim > 1 else values
+        )
 
 
 def tokenizer_add(writer, folder):

@@ -1,4 +1,5 @@
 """An authorization service that records its questions and decides as a test demands."""
+
 import http.server
 import json
 import threading
@@ -39,7 +40,13 @@ class Service(http.server.ThreadingHTTPServer):
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
-        self.status, self.body, self.inputs, self.requests, self.responds = 200, {"result": True}, [], [], threading.Event()
+        self.status, self.body, self.inputs, self.requests, self.responds = (
+            200,
+            {"result": True},
+            [],
+            [],
+            threading.Event(),
+        )
         self.headers = []
         self.responds.set()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

@@ -1,4 +1,5 @@
 """A gateway with a response cache, and calls that show whether a response came from it."""
+
 import http.client
 import urllib.parse
 

@@ -1,4 +1,5 @@
 """Runs a gateway under a real or a simulated memory limit."""
+
 import contextlib
 import os
 from pathlib import Path
@@ -22,7 +23,9 @@ def limited(gateway, mib):
         if (group / f"memory.{swap}").exists():
             (group / f"memory.{swap}").write_text("0")
         script = gateway.folder / "limited.sh"
-        script.write_text(f'#!/bin/sh\necho $$ >"{group}/cgroup.procs" && exec env -u GATEWAY_MEMORY_MIB "{gateway.binary}"\n')
+        script.write_text(
+            f'#!/bin/sh\necho $$ >"{group}/cgroup.procs" && exec env -u GATEWAY_MEMORY_MIB "{gateway.binary}"\n'
+        )
         script.chmod(0o755)
         gateway.binary = script
         gateway.start()
@@ -39,11 +42,15 @@ def simulated(gateway, mib):
     folder.mkdir()
 
     def update(limit_mib, socket_mib=0):
-        files = {"memory.max": f"{limit_mib * MIB}\n", "memory.stat": f"anon 0\nfile 0\nsock {socket_mib * MIB}\nshmem 0\n"}
+        files = {
+            "memory.max": f"{limit_mib * MIB}\n",
+            "memory.stat": f"anon 0\nfile 0\nsock {socket_mib * MIB}\nshmem 0\n",
+        }
         for name, text in files.items():
             (folder / name).touch()
             with open(folder / name, "r+") as file:  # in place, as the kernel does it
                 file.write(text.ljust(100))
+
     update(mib)
     script = gateway.folder / "simulated.sh"
     command = f'mount --bind "{folder}" /sys/fs/cgroup && exec env -u GATEWAY_MEMORY_MIB "{gateway.binary}"'

@@ -1,4 +1,5 @@
 """A real OpenTelemetry collector."""
+
 import json
 import signal
 import socket
@@ -15,16 +16,27 @@ class Collector:
         self.folder = folder
         self.folder.mkdir()
         self.port, self.process, self.out = free_port(), None, folder / "spans"
-        http = {"endpoint": f"127.0.0.1:{self.port}"} | ({"tls": {"cert_file": str(tls[0]), "key_file": str(tls[1])}} if tls else {})
-        (folder / "conf.json").write_text(json.dumps({
-            "receivers": {"otlp": {"protocols": {"http": http}}},
-            "exporters": {"file": {"path": str(self.out), "flush_interval": "50ms", "append": True}},
-            "service": {"pipelines": {"traces": {"receivers": ["otlp"], "exporters": ["file"]}},
-                        "telemetry": {"metrics": {"level": "none"}, "logs": {"level": "warn"}}}}))
+        http = {"endpoint": f"127.0.0.1:{self.port}"} | (
+            {"tls": {"cert_file": str(tls[0]), "key_file": str(tls[1])}} if tls else {}
+        )
+        (folder / "conf.json").write_text(
+            json.dumps(
+                {
+                    "receivers": {"otlp": {"protocols": {"http": http}}},
+                    "exporters": {"file": {"path": str(self.out), "flush_interval": "50ms", "append": True}},
+                    "service": {
+                        "pipelines": {"traces": {"receivers": ["otlp"], "exporters": ["file"]}},
+                        "telemetry": {"metrics": {"level": "none"}, "logs": {"level": "warn"}},
+                    },
+                }
+            )
+        )
 
     def start(self):
         with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen([program("otelcol"), "--config", self.folder / "conf.json"], stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                [program("otelcol"), "--config", self.folder / "conf.json"], stdout=log, stderr=log
+            )
         wait("the collector", self.is_up)
         return self
 
@@ -53,10 +65,15 @@ class Collector:
 
     def of_path(self, path, n=1):
         """Server spans of that path, each with its client span or None; n of them."""
+
         def pairs():
             spans = self.spans()
             servers = [s for s in spans if s["kind"] == 2 and s["attributes"].get("url.path") == path]
-            return [(s, next((c for c in spans if c["kind"] == 3 and c["parentSpanId"] == s["spanId"]), None)) for s in servers]
+            return [
+                (s, next((c for c in spans if c["kind"] == 3 and c["parentSpanId"] == s["spanId"]), None))
+                for s in servers
+            ]
+
         return wait(f"{n} spans of {path}", lambda: (found := pairs()) and len(found) >= n and found)
 
 

@@ -1,4 +1,5 @@
 """Consumers with API keys, and a request for a key."""
+
 import hashlib
 import http.client
 import json

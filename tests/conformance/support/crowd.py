@@ -2,6 +2,7 @@
 
 python3 -m support.crowd ADDRESS PORT runs the backend.
 """
+
 import asyncio
 import base64
 import collections
@@ -39,21 +40,43 @@ def allow_descriptors():
 
 def document(url):
     get = {"get": {"responses": {"200": {"description": "fine"}}}}
-    body = {"requestBody": {"content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}},
-                                        "application/x-www-form-urlencoded": {"schema": {"properties": {"text": {"type": "string"}}}}}}}
-    mock = {"x-wso2-endpoint-implementation-type": "MOCKED_OAS",
-            "responses": {"200": {"description": "fine", "content": {"text/plain": {"example": "x" * MOCK_BYTES}}}}}
-    return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
-            "x-wso2-production-endpoints": {"urls": [url]},
-            "paths": {"/fine": get, "/hang": get, "/chat": get, "/file": get | {"put": get["get"]}, "/mock": {"get": mock},
-                      "/body": {"post": get["get"] | body}}}
+    body = {
+        "requestBody": {
+            "content": {
+                "application/json": {"schema": {"type": "array", "items": {"type": "integer"}}},
+                "application/x-www-form-urlencoded": {"schema": {"properties": {"text": {"type": "string"}}}},
+            }
+        }
+    }
+    mock = {
+        "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
+        "responses": {"200": {"description": "fine", "content": {"text/plain": {"example": "x" * MOCK_BYTES}}}},
+    }
+    return {
+        "openapi": "3.0.0",
+        "info": {"title": "Shop", "version": "1"},
+        "x-wso2-basePath": "/shop",
+        "x-wso2-disable-security": True,
+        "x-wso2-production-endpoints": {"urls": [url]},
+        "paths": {
+            "/fine": get,
+            "/hang": get,
+            "/chat": get,
+            "/file": get | {"put": get["get"]},
+            "/mock": {"get": mock},
+            "/body": {"post": get["get"] | body},
+        },
+    }
 
 
 # ---- the backend ----
 
+
 async def file_send(writer):
     part = bytes(256 * 1024)
-    writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, len(part))  # spares the machine's memory
+    writer.get_extra_info("socket").setsockopt(
+        socket.SOL_SOCKET, socket.SO_SNDBUF, len(part)
+    )  # spares the machine's memory
     writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % FILE_BYTES)
     for _ in range(FILE_BYTES // len(part)):
         writer.write(part)
@@ -108,7 +131,9 @@ class Backend:
     def __init__(self, address="127.0.0.1", port=None):
         self.address, self.port = address, port or free_port()
         if not port:
-            self.process = subprocess.Popen([sys.executable, "-m", "support.crowd", address, str(self.port)], cwd=Path(__file__).parents[1])
+            self.process = subprocess.Popen(
+                [sys.executable, "-m", "support.crowd", address, str(self.port)], cwd=Path(__file__).parents[1]
+            )
             wait("the backend", lambda: is_listening(self.port))
 
     def ask(self, target):
@@ -128,6 +153,7 @@ class Backend:
 
 
 # ---- the clients ----
+
 
 def tls_context(protocol):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -223,7 +249,10 @@ class Crowd(contextlib.ExitStack):
     def upload(self, size):
         """Sends as many JSON values as fit, which is the costliest body to validate."""
         body = (b"[" + b"12345678," * (size // 9 - 1) + b"1]").ljust(size)
-        head = b"POST /shop/body HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n" % size
+        head = (
+            b"POST /shop/body HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
+            % size
+        )
         with self.connect(head) as connection:
             with contextlib.suppress(OSError):  # a gateway that has refused the body need not read it
                 connection.sendall(body)
@@ -236,8 +265,10 @@ class Crowd(contextlib.ExitStack):
         return self.connect(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + h2.frame(h2.SETTINGS, 0, 0, settings) + frames, "h2")
 
     def hanging_streams(self, n, settings=b"", path=b"/shop/hang"):
-        frames = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * i + 1, h2.get(path))
-                          for i in range(STREAMS_PER_CONNECTION))
+        frames = b"".join(
+            h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * i + 1, h2.get(path))
+            for i in range(STREAMS_PER_CONNECTION)
+        )
         return times(n // STREAMS_PER_CONNECTION, lambda: self.http2(frames, settings))
 
     def paused_download(self):
@@ -263,9 +294,13 @@ class Crowd(contextlib.ExitStack):
 
     def websockets(self, n):
         """Returns those that were admitted. All others must have been shed."""
+
         def handshake():
-            connection = self.get("/shop/chat", UPGRADE + b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n" % KEY)
+            connection = self.get(
+                "/shop/chat", UPGRADE + b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n" % KEY
+            )
             return connection, outcome(connection)
+
         tried = times(n, handshake)
         outcomes = collections.Counter(result for _, result in tried)
         assert set(outcomes) <= {SWITCHED, SHED}, outcomes

@@ -1,4 +1,5 @@
 """A document, and edits of its settings while streams are open."""
+
 from support import streams
 from support.pod import Pod
 from support.traffic import url
@@ -8,11 +9,24 @@ OPEN = {"x-wso2-disable-security": True}
 
 
 def document(port, schema=None, **endpoint):
-    body = {"requestBody": {"content": {"application/json": {"schema": schema or {"type": "array", "items": {"type": "integer"}}}}}}
-    return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop",
-            "x-wso2-production-endpoints": {"urls": [url(port)]} | endpoint,
-            "paths": {"/body": {"post": OPEN | body}, "/open": {"get": OPEN}, "/secured": {"get": {}}, "/stream": {"get": OPEN, "post": OPEN},
-                      "/files/special/{what}": {"get": OPEN}}}
+    body = {
+        "requestBody": {
+            "content": {"application/json": {"schema": schema or {"type": "array", "items": {"type": "integer"}}}}
+        }
+    }
+    return {
+        "openapi": "3.0.0",
+        "info": {"title": "Shop", "version": "1"},
+        "x-wso2-basePath": "/shop",
+        "x-wso2-production-endpoints": {"urls": [url(port)]} | endpoint,
+        "paths": {
+            "/body": {"post": OPEN | body},
+            "/open": {"get": OPEN},
+            "/secured": {"get": {}},
+            "/stream": {"get": OPEN, "post": OPEN},
+            "/files/special/{what}": {"get": OPEN},
+        },
+    }
 
 
 def marked(value):
@@ -33,9 +47,12 @@ def edit_under_load(world, count, schema=None):
         with Load(gateway, "/shop/open", 1) as load:
             for n in range(count):
                 opened += streams.open_all(gateway, "/shop/stream", backend)
-                weights = [{"url": url(backend.port) + "/a", "weight": n}, {"url": url(backend.port) + "/b", "weight": 100 - n}]
+                weights = [
+                    {"url": url(backend.port) + "/a", "weight": n},
+                    {"url": url(backend.port) + "/b", "weight": 100 - n},
+                ]
                 pod.edit(api=api | marked(str(n)) | {"backends": weights}, policies=quota(10**9 + n))
-                for stream in opened[n % 10::10]:  # an idle request body times out
+                for stream in opened[n % 10 :: 10]:  # an idle request body times out
                     stream.echo()
         memory = pod.memory_mib()
         for stream in opened:

@@ -1,4 +1,5 @@
 """A gateway with a pool of backends, and calls that show which backend has responded."""
+
 import http.client
 import json
 
@@ -17,9 +18,20 @@ def start(world, endpoint, environment=None, **more):
     operation = {"secured": False, "issuers": [], "scopes": []}
     contract["endpoints"] = [endpoint, *more.values()]
     contract["apis"] = [
-        {"title": name, "version": "1", "basePath": f"/{name}", "authHeader": "authorization",
-         "paths": [{"template": "/*", "operations": [{"method": m, "id": m, "endpoint": i, **operation} for m in ("GET", "POST", "PUT")]}]}
-        for i, name in enumerate(["pool", *more])]
+        {
+            "title": name,
+            "version": "1",
+            "basePath": f"/{name}",
+            "authHeader": "authorization",
+            "paths": [
+                {
+                    "template": "/*",
+                    "operations": [{"method": m, "id": m, "endpoint": i, **operation} for m in ("GET", "POST", "PUT")],
+                }
+            ],
+        }
+        for i, name in enumerate(["pool", *more])
+    ]
     return world.gateway(json.dumps(contract), GATEWAY_WORKERS="1", **(environment or {})).start()
 
 

@@ -1,4 +1,5 @@
 """Backends and a client for gRPC."""
+
 import os
 import socket
 import subprocess
@@ -14,7 +15,11 @@ class GrpcReplies(streams.Handler):
         data = start + b"".join(h2.literal(name.encode(), value.encode()) for name, value in fields.items())
         for at in range(0, len(data), 16000):
             last = h2.END_HEADERS if at + 16000 >= len(data) else 0
-            self.wfile.write(h2.frame(h2.CONTINUATION if at else h2.HEADERS, last | (0 if at else flags), stream, data[at:at + 16000]))
+            self.wfile.write(
+                h2.frame(
+                    h2.CONTINUATION if at else h2.HEADERS, last | (0 if at else flags), stream, data[at : at + 16000]
+                )
+            )
 
     def grpc(self):
         self.rfile.read(len(b"SM\r\n\r\n"))
@@ -24,7 +29,12 @@ class GrpcReplies(streams.Handler):
             if head[3] != streams.DATA or not head[4] & h2.END_STREAM:
                 continue
             stream, (headers, trailers) = int.from_bytes(head[5:], "big"), self.server.reply
-            self.block(stream, b"\x88", {"content-type": "application/grpc"} | headers, h2.END_STREAM if trailers is None else 0)
+            self.block(
+                stream,
+                b"\x88",
+                {"content-type": "application/grpc"} | headers,
+                h2.END_STREAM if trailers is None else 0,
+            )
             if trailers:
                 self.block(stream, b"", trailers, h2.END_STREAM)
             elif trailers is not None:
@@ -58,7 +68,9 @@ class GrpcBackend:
                                   add_header X-Connection $connection; add_trailer grpc-status 0; }}
                 }}
             }}""")
-        self.process = subprocess.Popen([os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"), "-c", folder / "nginx.conf", "-e", folder / "error"])
+        self.process = subprocess.Popen(
+            [os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"), "-c", folder / "nginx.conf", "-e", folder / "error"]
+        )
         world.servers.append(self.process)
         wait("its port", lambda: is_listening(self.port))
 
@@ -66,8 +78,23 @@ class GrpcBackend:
 def call(gateway, path, *more):
     """Status line, headers and trailers, and body of a call."""
     head = gateway.folder / "head"
-    command = ["curl", "-sk", "--http2", "--max-time", str(PATIENCE), "-D", head, "-H", "content-type: application/grpc+proto", "-H", "te: trailers",
-               "--data-binary", "hello", *more, f"https://127.0.0.1:{gateway.https}{path}"]
+    command = [
+        "curl",
+        "-sk",
+        "--http2",
+        "--max-time",
+        str(PATIENCE),
+        "-D",
+        head,
+        "-H",
+        "content-type: application/grpc+proto",
+        "-H",
+        "te: trailers",
+        "--data-binary",
+        "hello",
+        *more,
+        f"https://127.0.0.1:{gateway.https}{path}",
+    ]
     body = subprocess.run(command, capture_output=True, check=False).stdout
     first, *lines = head.read_text().splitlines()
     return first.strip(), dict(l.split(": ", 1) for l in lines if ": " in l), body

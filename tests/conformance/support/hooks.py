@@ -1,4 +1,5 @@
 """Gateways with hooks, and calls that show their effects."""
+
 import json
 
 from support.compiled import compile_documents, document
@@ -9,7 +10,9 @@ def ask(gateway, path, method="GET", body="", **headers):
     """The answer to one request on a connection of its own."""
     connection = Connection(gateway.http)
     lines = [f"{method} {path} HTTP/1.1", "Host: gw", "Connection: close"]
-    lines += [f"{name.replace('__', '~').replace('_', '-').replace('~', '_')}: {value}" for name, value in headers.items()]
+    lines += [
+        f"{name.replace('__', '~').replace('_', '-').replace('~', '_')}: {value}" for name, value in headers.items()
+    ]
     lines += [f"Content-Length: {len(body)}"] if body else []
     connection.send("\r\n".join(lines + ["", body]).encode())
     try:
@@ -44,7 +47,8 @@ def hooked(world, *operations, root="", **settings):
 
 def assert_fault(answer):
     assert answer.status == 500, (answer.status, answer.body)
-    assert answer.body == (b'{"fault":{"code":103500, "message":"Internal Server Error", '
-                           b'"description":"A hook of the API failed"}}'), answer.body
+    assert answer.body == (
+        b'{"fault":{"code":103500, "message":"Internal Server Error", "description":"A hook of the API failed"}}'
+    ), answer.body
     assert answer.header("content-type") == "application/json"
     assert answer.header("x-request-id")

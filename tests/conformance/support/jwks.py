@@ -1,4 +1,5 @@
 """An issuer that publishes its keys, and a gateway that trusts it."""
+
 import http.server
 import json
 import ssl
@@ -42,7 +43,9 @@ class Issuer:
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate, key)
-            self.server.socket = context.wrap_socket(self.server.socket, server_side=True, do_handshake_on_connect=False)
+            self.server.socket = context.wrap_socket(
+                self.server.socket, server_side=True, do_handshake_on_connect=False
+            )
         self.port = self.server.server_address[1]
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
@@ -57,9 +60,24 @@ def token(world, key, algorithm, kid=None, **claims):
 
 
 def started(world, url, authority=None, **environment):
-    contract = compile_documents(world, {"a.yaml": document("A", "/a", "paths: {/x: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}")},
-                                 securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
-                                     {"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"], "jwksUrl": url, **({"jwksCa": authority} if authority else {})}]}])
+    contract = compile_documents(
+        world,
+        {"a.yaml": document("A", "/a", "paths: {/x: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}")},
+        securities=[
+            {
+                "name": "default-security-jwt",
+                "type": "JWT",
+                "issuers": [
+                    {
+                        "issuer": CLAIMS["iss"],
+                        "audience": CLAIMS["aud"],
+                        "jwksUrl": url,
+                        **({"jwksCa": authority} if authority else {}),
+                    }
+                ],
+            }
+        ],
+    )
     return world.gateway(contract, **environment).start()
 
 

@@ -1,4 +1,5 @@
 """Serves a folder of manifests with gateway-local."""
+
 import subprocess
 
 from support.world import basic, wait
@@ -46,8 +47,12 @@ def without_cluster(world):
 def launch(world, folder, *flags):
     gateway = without_cluster(world)
     with open(gateway.err_path, "ab") as err:
-        gateway.process = subprocess.Popen([gateway.binary, folder, "--backend", f"orders=http://127.0.0.1:{world.backend.port}", *flags],
-                                           env=gateway.environment, stdout=subprocess.DEVNULL, stderr=err)
+        gateway.process = subprocess.Popen(
+            [gateway.binary, folder, "--backend", f"orders=http://127.0.0.1:{world.backend.port}", *flags],
+            env=gateway.environment,
+            stdout=subprocess.DEVNULL,
+            stderr=err,
+        )
     return gateway
 
 

@@ -1,4 +1,5 @@
 """Serves a document with overlays, and learns an overlay from the access log."""
+
 import contextlib
 import http.client
 import http.server
@@ -13,8 +14,13 @@ from support.world import PATIENCE, wait
 @contextlib.contextmanager
 def served(world, folder, spec, mode, overlays):
     """Writes the API, and serves the folder. Its access log is access.log."""
-    spec = spec | {"definition": {"configmapName": "openapi", "overlays": overlays}, "validation": {"requests": mode, "responses": mode}}
-    (folder / "api.json").write_text(json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "a"}, "spec": spec}))
+    spec = spec | {
+        "definition": {"configmapName": "openapi", "overlays": overlays},
+        "validation": {"requests": mode, "responses": mode},
+    }
+    (folder / "api.json").write_text(
+        json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "a"}, "spec": spec})
+    )
     gateway = without_cluster(world)
     with open(gateway.err_path, "ab") as err, open(folder / "access.log", "wb") as log:
         gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)

@@ -1,4 +1,5 @@
 """Contracts with rate limits, and calls that use them up."""
+
 import http.client
 import json
 
@@ -15,8 +16,11 @@ def contract(world, tiers, resource, application=(), subscription=(), **settings
     """The usual contract with tiers: {operation id or base path: policy}."""
     c = json.loads(world.contract(**settings))
     by_name = {"key": lambda p: p["name"]}
-    c["limits"] = {"resource": sorted(resource, **by_name), "application": sorted(application, **by_name), "subscription": sorted(
-        [*subscription, limit("Default", 10 ** 6), limit("Unauthenticated", 10 ** 6)], **by_name)}
+    c["limits"] = {
+        "resource": sorted(resource, **by_name),
+        "application": sorted(application, **by_name),
+        "subscription": sorted([*subscription, limit("Default", 10**6), limit("Unauthenticated", 10**6)], **by_name),
+    }
     for api in c["apis"]:
         if api["basePath"] in tiers:
             api["tier"] = tiers[api["basePath"]]

@@ -1,4 +1,5 @@
 """Documents whose operations are MCP tools, and a client that calls them."""
+
 import json
 
 from support.calls import OPEN, bearer, call
@@ -36,9 +37,14 @@ paths:
   /status: {get: {operationId: status, x-wso2-disable-security: true}}
   /{id}: {get: {operationId: anything}, post: {}}
 """
-RULES = [{"match": "create_order", "tool": {"enabled": True, "name": "place_order", "description": "Places an order"}},
-         {"match": "tag:reports", "tool": {"enabled": False}}]
-SPECIAL = OPEN + MCP + """paths:
+RULES = [
+    {"match": "create_order", "tool": {"enabled": True, "name": "place_order", "description": "Places an order"}},
+    {"match": "tag:reports", "tool": {"enabled": False}},
+]
+SPECIAL = (
+    OPEN
+    + MCP
+    + """paths:
   /files/special/{what}:
     get: {operationId: get, parameters: [{name: q, in: query, schema: {type: object}}]}
     post: {operationId: post, x-apim-tool: {enabled: true}}
@@ -49,13 +55,21 @@ SPECIAL = OPEN + MCP + """paths:
       responses: {200: {description: ok, content: {application/json: {schema: {type: array, items: {type: integer}}}}}}
     put: {operationId: say, x-apim-tool: {enabled: true}, parameters: [{name: q, in: query, schema: {type: object}}]}
 """
+)
 
 
 def serve(world, text, api=None, issuer=ISSUER, **conf):
-    securities = [{"name": name, "type": "JWT", "issuers": [{"issuer": issuer, "keys": [{"pem": world.tokens.pem}]}]}
-                  for name in ("staff", "default-security-jwt")]
-    securities += [{"name": "keys", "type": "apikey"}, {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"}]
-    contract = compile_documents(world, {"a.yaml": document("Shop", "/a", text)}, securities, conf | ({"api": api} if api else {}))
+    securities = [
+        {"name": name, "type": "JWT", "issuers": [{"issuer": issuer, "keys": [{"pem": world.tokens.pem}]}]}
+        for name in ("staff", "default-security-jwt")
+    ]
+    securities += [
+        {"name": "keys", "type": "apikey"},
+        {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"},
+    ]
+    contract = compile_documents(
+        world, {"a.yaml": document("Shop", "/a", text)}, securities, conf | ({"api": api} if api else {})
+    )
     gateway = world.gateway(contract, GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0")
     gateway.write_credentials("keys", api_keys(False))
     gateway.write_credentials("opaque", key_manager())

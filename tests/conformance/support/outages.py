@@ -9,6 +9,7 @@ Three properties must hold:
 
 Each gateway has one worker and one caller, so that the order of the calls is known.
 """
+
 import collections
 import contextlib
 import dataclasses
@@ -38,6 +39,7 @@ UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket"}
 
 # ---- backends ----
 
+
 @dataclasses.dataclass
 class Arrival:
     node: int
@@ -57,10 +59,15 @@ class NodeHandler(Handler):
             self.close_connection = True
         elif arrival.status != 200 or self.path[1:] not in STREAMS:
             may_be_cached = self.path == "/cached" and arrival.status == 200
-            self.reply(arrival.status, b"{}", "application/json", [("Cache-Control", "max-age=3600")] if may_be_cached else [])
+            self.reply(
+                arrival.status, b"{}", "application/json", [("Cache-Control", "max-age=3600")] if may_be_cached else []
+            )
         else:
-            self.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n" if self.path == "/socket"
-                             else b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n")
+            self.wfile.write(
+                b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n"
+                if self.path == "/socket"
+                else b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n"
+            )
             self.rfile.read(1)  # until the gateway closes the connection
             self.close_connection = True
 
@@ -94,15 +101,30 @@ class Node:
 
 # ---- APIs ----
 
+
 def settings_draw(chance, urls):
     """Returns a document, the API's fields, and the backends' weights, which are None for failover."""
+
     def maybe(value):
         return value if chance.random() < 0.7 else {}
-    document = {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "x-wso2-basePath": "/a", "x-wso2-disable-security": True,
-                "paths": {"/{name}": {method: {} for method in ("get", "put", "post", "patch", "delete")},
-                          "/brief": {"get": {}}}}
+
+    document = {
+        "openapi": "3.0.0",
+        "info": {"title": "A", "version": "1"},
+        "x-wso2-basePath": "/a",
+        "x-wso2-disable-security": True,
+        "paths": {
+            "/{name}": {method: {} for method in ("get", "put", "post", "patch", "delete")},
+            "/brief": {"get": {}},
+        },
+    }
     document |= maybe({"x-wso2-response-cache": {"enabled": True}})
-    fields = {"errors": "problem", "rateLimits": [], "timeoutSeconds": 3600, "operations": [{"match": "GET /brief", "timeoutSeconds": 1}]}
+    fields = {
+        "errors": "problem",
+        "rateLimits": [],
+        "timeoutSeconds": 3600,
+        "operations": [{"match": "GET /brief", "timeoutSeconds": 1}],
+    }
     fields |= maybe({"retries": chance.choice([1, 2])} | maybe({"retryOn": LISTED})) or maybe({"retries": 0})
     fields |= maybe({"ejection": {"failures": chance.choice([3, 5]), "seconds": chance.choice([1, 2])}})
     fields |= maybe({"circuitBreaker": {"failurePercent": chance.choice([30, 50]), "seconds": chance.choice([1, 2])}})
@@ -118,6 +140,7 @@ def settings_draw(chance, urls):
 
 
 # ---- calls ----
+
 
 @dataclasses.dataclass
 class Call:
@@ -147,7 +170,9 @@ class Call:
             headers, body = headers | {"Transfer-Encoding": "chunked"}, b"%x\r\n%s\r\n0\r\n\r\n" % (len(body), body)
         elif body:
             headers = headers | {"Content-Length": len(body)}
-        message = "\r\n".join([f"{self.method} {self.path} HTTP/1.1", "Host: x", *(f"{k}: {v}" for k, v in headers.items()), "", ""]).encode()
+        message = "\r\n".join(
+            [f"{self.method} {self.path} HTTP/1.1", "Host: x", *(f"{k}: {v}" for k, v in headers.items()), "", ""]
+        ).encode()
         with contextlib.suppress(ConnectionError):  # a refusal may come first
             if self.framing == "late":
                 connection.sendall(message)
@@ -160,9 +185,21 @@ class Call:
         return connection
 
     def send_http2(self, gateway):
-        command = ["curl", "-ski", "--http2", "-m", str(PATIENCE), "-X", self.method, *(f"-H{k}: {v}" for k, v in self.headers.items()),
-                   *(["--data-binary", "@-"] if self.body else []), f"https://127.0.0.1:{gateway.https}{self.path}"]
-        self.read_head(io.BytesIO(subprocess.run(command, input=self.body or b"", capture_output=True, check=False).stdout))
+        command = [
+            "curl",
+            "-ski",
+            "--http2",
+            "-m",
+            str(PATIENCE),
+            "-X",
+            self.method,
+            *(f"-H{k}: {v}" for k, v in self.headers.items()),
+            *(["--data-binary", "@-"] if self.body else []),
+            f"https://127.0.0.1:{gateway.https}{self.path}",
+        ]
+        self.read_head(
+            io.BytesIO(subprocess.run(command, input=self.body or b"", capture_output=True, check=False).stdout)
+        )
 
     def read_head(self, response):
         line = response.readline()
@@ -172,6 +209,7 @@ class Call:
 
 # ---- one API and its outage ----
 
+
 class Outage:
     def __init__(self, world, seed):
         self.seed, self.chance, self.arrivals = seed, random.Random(seed), collections.defaultdict(list)
@@ -179,14 +217,20 @@ class Outage:
         self.document, self.fields, self.weights = settings_draw(self.chance, [url(node.port) for node in self.nodes])
         self.gateway = serve_either(world, False, self.document, {"api": self.fields})
         self.numbers, self.streams, self.seen = itertools.count(), [], collections.Counter()
-        self.sessions = [{"X-Tenant": str(i)} for i in range(3)] if "header" in self.fields.get("sessionAffinity", {}) else [{}, {}, {}]
+        self.sessions = (
+            [{"X-Tenant": str(i)} for i in range(3)]
+            if "header" in self.fields.get("sessionAffinity", {})
+            else [{}, {}, {}]
+        )
         self.cached_schemes = set()
 
     def call(self, kind, headers=None):
         """Makes a call, and checks what must hold at any time. Returns the call and its arrivals at the backends."""
         call = Call(kind, {"X-Call": str(next(self.numbers))} | (headers or {}))
         if kind in ("PUT", "POST", "PATCH"):
-            call.body = self.chance.randbytes(self.chance.choice([7, 7, 3000, 20000, MAX_REPEATED_BYTES, MAX_REPEATED_BYTES + 1]))
+            call.body = self.chance.randbytes(
+                self.chance.choice([7, 7, 3000, 20000, MAX_REPEATED_BYTES, MAX_REPEATED_BYTES + 1])
+            )
             call.framing = self.chance.choice(["whole", "late", "late", "chunked"])
         if kind not in STREAMS and self.chance.random() < 0.08:
             call.framing = "http2"
@@ -203,18 +247,24 @@ class Outage:
         return call, arrivals
 
     def check_repetitions(self, call, arrivals):
-        assert len(arrivals) <= 1 or call.kind not in ("POST", "PATCH"), f"{call}, and has arrived {len(arrivals)} times"
+        assert len(arrivals) <= 1 or call.kind not in ("POST", "PATCH"), (
+            f"{call}, and has arrived {len(arrivals)} times"
+        )
         assert all(arrival.body == (call.body or b"") for arrival in arrivals), f"{call}, and its body has changed"
         self.seen["repeated bodies"] += bool(call.body) and len(arrivals) > 1
 
     def check_own_response(self, call, arrivals):
         if call.kind == "cached" and "x-wso2-response-cache" in self.document and "X-Canary" not in call.headers:
             scheme = "https" if call.framing == "http2" else "http"
-            assert scheme not in self.cached_schemes or (call.status, arrivals) == (200, []), f"{call} in place of the cached response"
+            assert scheme not in self.cached_schemes or (call.status, arrivals) == (200, []), (
+                f"{call} in place of the cached response"
+            )
             if call.status == 200:
                 self.cached_schemes.add(scheme)
         if call.status == 503 and not arrivals:
-            assert 1 <= int(call.response_headers.get("Retry-After", 0)) <= self.fields["circuitBreaker"]["seconds"], f"{call} without Retry-After"
+            assert 1 <= int(call.response_headers.get("Retry-After", 0)) <= self.fields["circuitBreaker"]["seconds"], (
+                f"{call} without Retry-After"
+            )
             self.seen["refusals"] += 1
 
     def call_any(self):
@@ -232,15 +282,24 @@ class Outage:
     def check_shares(self, calls):
         """Smooth weighted round robin is never off by more calls than there are backends. WebSockets have a balancer of their own."""
         for is_socket in (False, True):
-            firsts = collections.Counter(arrivals[0].node for call, arrivals, is_balanced in calls
-                                         if arrivals and is_balanced and (call.kind == "socket") == is_socket)
+            firsts = collections.Counter(
+                arrivals[0].node
+                for call, arrivals, is_balanced in calls
+                if arrivals and is_balanced and (call.kind == "socket") == is_socket
+            )
             for node, weight in enumerate(self.weights or []):
                 expected = firsts.total() * weight / sum(self.weights)
-                assert abs(firsts[node] - expected) <= len(self.nodes), f"backend {node} got {firsts[node]} of {firsts.total()} first attempts"
+                assert abs(firsts[node] - expected) <= len(self.nodes), (
+                    f"backend {node} got {firsts[node]} of {firsts.total()} first attempts"
+                )
 
     def check_retries(self, calls):
         for call, arrivals, _ in calls:
-            can_be_repeated = call.kind not in ("POST", "PATCH") and call.framing != "chunked" and len(call.body or b"") <= MAX_REPEATED_BYTES
+            can_be_repeated = (
+                call.kind not in ("POST", "PATCH")
+                and call.framing != "chunked"
+                and len(call.body or b"") <= MAX_REPEATED_BYTES
+            )
             if can_be_repeated and arrivals and arrivals[0].status in self.fields.get("retryOn", []):
                 assert len(arrivals) > 1, f"{call} without a retry"
 
@@ -274,8 +333,15 @@ class Outage:
         for node in self.nodes:
             node.follow([200])
         recovered = time.monotonic()
-        time.sleep(max(self.fields.get(name, {}).get("seconds", 0) for name in ("circuitBreaker", "ejection")) + CLOCK_S)
-        for call, *_ in [self.call("events"), self.call("socket"), self.call("socket"), *(self.call_any() for _ in range(15))]:
+        time.sleep(
+            max(self.fields.get(name, {}).get("seconds", 0) for name in ("circuitBreaker", "ejection")) + CLOCK_S
+        )
+        for call, *_ in [
+            self.call("events"),
+            self.call("socket"),
+            self.call("socket"),
+            *(self.call_any() for _ in range(15)),
+        ]:
             assert call.status < 400, f"{call} after the recovery"
         time.sleep(max(0, recovered + DOWN_S + CLOCK_S - time.monotonic()))
         calls = [self.call_any() for _ in range(30)]

@@ -1,4 +1,5 @@
 """Gateways that are short of memory or connections."""
+
 import contextlib
 
 import pytest
@@ -29,6 +30,7 @@ def check_recovery(gateway, backend):
     def admits_all():
         with Crowd(gateway.address, gateway.https) as clients:
             return len(clients.websockets(50)) == 50
+
     wait("room for new calls", admits_all)
     assert not gateway.findings()
 

@@ -2,6 +2,7 @@
 
 The property: no spelling, method or rewritten prefix takes a call past the guards or the validation of an operation.
 """
+
 import collections
 import http.client
 import json
@@ -70,11 +71,20 @@ class Run:
     def __init__(self, world, group, callers, seen):
         chance = random.Random(group)
         self.callers, self.seen = callers, seen
-        self.operations = [(method, path) for path in chance.sample(TEMPLATES, 4)
-                           for method in chance.sample(METHODS, chance.randint(1, 2))]
+        self.operations = [
+            (method, path)
+            for path in chance.sample(TEMPLATES, 4)
+            for method in chance.sample(METHODS, chance.randint(1, 2))
+        ]
         self.removed = chance.choice(self.operations)
-        self.spec = {"security": ["staff"], "backends": [{"url": url(world.backend.port)}], "rateLimits": [],
-                     "validation": {"requests": "enforce"}, "encodedSlashes": True, "encodedSemicolons": True}
+        self.spec = {
+            "security": ["staff"],
+            "backends": [{"url": url(world.backend.port)}],
+            "rateLimits": [],
+            "validation": {"requests": "enforce"},
+            "encodedSlashes": True,
+            "encodedSemicolons": True,
+        }
         conf = {"version": 10, "securities": jwt_securities(world, "staff", "admins"), "api": self.spec}
         self.pod = Pod(world, openapi_make(world, self.operations, self.removed), conf, GATEWAY_WORKERS="1")
 
@@ -129,8 +139,11 @@ class Run:
         chance = random.Random(seed)
         routes = routes_make(chance)
         stated = chance.choice([1, 1, 0.7])
-        rules = {key: {"hidden": True} if chance.random() < 0.1 else fields_make(chance, stated)
-                 for key in self.operations if key != self.removed}
+        rules = {
+            key: {"hidden": True} if chance.random() < 0.1 else fields_make(chance, stated)
+            for key in self.operations
+            if key != self.removed
+        }
         model = Model(routes, rules | {self.removed: {"hidden": True}})
         operations = [{"match": " ".join(key)} | fields for key, fields in rules.items() if fields]
         spec = self.spec | {"routes": routes, "operations": operations}

@@ -7,6 +7,7 @@
 
 Paths and guards are those of route_model.py. All routes and operations have the same backend.
 """
+
 import itertools
 from dataclasses import dataclass
 
@@ -18,6 +19,7 @@ STATUSES = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), (
 @dataclass
 class Entry:
     """One method of a route or of a documented path, with the fields of that route or of the operation's rule."""
+
     path: tuple
     method: str
     fields: dict
@@ -50,8 +52,11 @@ class Model:
     def __init__(self, routes, operations):
         """`operations` maps (method, template) to the fields of its rule. A removed operation is hidden."""
         self.documented = [Entry(split(path), method, fields, True) for (method, path), fields in operations.items()]
-        self.routed = [Entry(split(route["path"]), method, route, False)
-                       for route in routes for method in route.get("methods", ALL_METHODS)]
+        self.routed = [
+            Entry(split(route["path"]), method, route, False)
+            for route in routes
+            for method in route.get("methods", ALL_METHODS)
+        ]
         self.entries = sorted(self.documented + self.routed, key=lambda entry: rank(entry.path))
 
     def matching(self, path):
@@ -60,12 +65,15 @@ class Model:
     # ---- lists ----
 
     def overlaps(self):
-        return [(route, own) for route in self.routed for own in self.documented
-                if extent(route.path) & extent(own.path)]
+        return [
+            (route, own) for route in self.routed for own in self.documented if extent(route.path) & extent(own.path)
+        ]
 
     def is_next_wider(self, own, route):
-        return any([entry for entry in self.matching(path) if entry.method == own.method][:2] == [own, route]
-                   for path in extent(own.path))
+        return any(
+            [entry for entry in self.matching(path) if entry.method == own.method][:2] == [own, route]
+            for path in extent(own.path)
+        )
 
     def refusal(self, route, own, is_certain):
         if not route.takes_undocumented:
@@ -82,9 +90,10 @@ class Model:
 
     def may_refuse(self):
         """A wildcard must also keep the guards of a path that ends with a parameter in its place."""
-        return any(self.refusal(route, own, False)
-                   or (own.path == (*route.path[:-1], "{p}") and own.guards - route.guards)
-                   for route, own in self.overlaps())
+        return any(
+            self.refusal(route, own, False) or (own.path == (*route.path[:-1], "{p}") and own.guards - route.guards)
+            for route, own in self.overlaps()
+        )
 
     # ---- calls ----
 
@@ -95,8 +104,11 @@ class Model:
         skipped = [entry for entry in matching if not taker or rank(entry.path) < rank(taker.path)]
         if taker and not skipped:
             return taker
-        may_fall = taker and not taker.is_documented and (
-            taker.takes_undocumented or not any(entry.is_documented for entry in skipped))
+        may_fall = (
+            taker
+            and not taker.is_documented
+            and (taker.takes_undocumented or not any(entry.is_documented for entry in skipped))
+        )
         if may_fall and needed_by(skipped) <= taker.guards:
             return taker
         first = [entry for entry in matching if entry.path == matching[0].path]

@@ -1,4 +1,5 @@
 """A gateway as it runs in a pod: a bundle of documents, and a stage that changes as the kubelet changes a mounted Secret."""
+
 import http.client
 import json
 import re
@@ -10,7 +11,11 @@ FILES = ("conf", "revision", "candidate", "candidate.revision", "documents.sha25
 
 
 def jwt(*issuers):
-    return {"name": "default-security-jwt", "type": "JWT", "issuers": [{"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"]} | i for i in issuers]}
+    return {
+        "name": "default-security-jwt",
+        "type": "JWT",
+        "issuers": [{"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"]} | i for i in issuers],
+    }
 
 
 class Pod:
@@ -25,9 +30,16 @@ class Pod:
         self.mount({"conf": json.dumps(self.base), "revision": "first"})
         (folder / "swagger").mkdir()
         (folder / "swagger/api.json").write_text(json.dumps(document))
-        subprocess.run([world.build / "bin/toolkit", "bundle", "--swagger", folder / "swagger", "--out", folder], check=True, capture_output=True)
-        self.gateway.environment.update(GATEWAY_CONTRACT=str(folder / "none"), GATEWAY_BUNDLE=str(folder / "documents.jsonl"),
-                                        GATEWAY_STAGE_DIR=str(self.stage))
+        subprocess.run(
+            [world.build / "bin/toolkit", "bundle", "--swagger", folder / "swagger", "--out", folder],
+            check=True,
+            capture_output=True,
+        )
+        self.gateway.environment.update(
+            GATEWAY_CONTRACT=str(folder / "none"),
+            GATEWAY_BUNDLE=str(folder / "documents.jsonl"),
+            GATEWAY_STAGE_DIR=str(self.stage),
+        )
 
     def mount(self, changes):
         self.files |= changes
@@ -56,9 +68,11 @@ class Pod:
 
     def refusal(self, name):
         """Waits until the revision is served or refused. None: it is served."""
+
         def decided():
             report = self.report()
             return name in (report.get("revision"), report.get("refused", {}).get("revision")) and report
+
         return wait(f"a decision about {name}", decided).get("refused")
 
     def edit(self, **conf):
@@ -71,16 +85,38 @@ class Pod:
 
     def memory_mib(self):
         """Of all its processes; a shared page counts once."""
-        pids = [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.nginx_children()]
-        return sum(int(kib) for pid in pids for kib in re.findall(r"^Pss: +(\d+)", proc_read(pid, "smaps_rollup"), re.M)) / 1024
+        pids = [
+            self.gateway.process.pid,
+            (self.gateway.folder / "run/nginx.pid").read_text().strip(),
+            *self.gateway.nginx_children(),
+        ]
+        return (
+            sum(int(kib) for pid in pids for kib in re.findall(r"^Pss: +(\d+)", proc_read(pid, "smaps_rollup"), re.M))
+            / 1024
+        )
 
 
 def renew(folder, name):
     """A key and certificate of that name, in the place of what is there, as Kubernetes does it: by a link to a folder."""
     fresh = folder / f"..{name}"
     fresh.mkdir(parents=True)
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}", "-days", "2",
-            "-keyout", fresh / "tls.key", "-out", fresh / "tls.crt")
+    openssl(
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        f"/CN={name}",
+        "-addext",
+        f"subjectAltName=DNS:{name}",
+        "-days",
+        "2",
+        "-keyout",
+        fresh / "tls.key",
+        "-out",
+        fresh / "tls.crt",
+    )
     link = folder / "..data_tmp"
     link.symlink_to(fresh.name)
     link.rename(folder / "..data")

@@ -1,4 +1,5 @@
 """The portal's list of revocations and blocks, and a gateway that polls it."""
+
 import hashlib
 import http.server
 import json
@@ -20,6 +21,7 @@ def tls_server(certificate, key):
 
 class Portal(http.server.ThreadingHTTPServer):
     """GET /gateway/live as the portal serves it, after the broken responses that it has to give first."""
+
     daemon_threads = True
     allow_reuse_address = True
     etag_prefix = "bindings-"

@@ -1,4 +1,5 @@
 """Several gateways that share their rate limits, and clients that saturate them."""
+
 import http.client
 import itertools
 import os
@@ -27,9 +28,20 @@ class Replicas:
     def add(self, probe="/health", **environment):
         address = f"127.0.{next(numbers) % 250}.2"
         self.world.names.names[self.name] = [g.address for g in self.all] + [address]
-        gateway = self.world.gateway(self.text, GATEWAY_TRUSTED_PROXIES="1", GATEWAY_CLIENT_BUDGET="0", **{
-            "GATEWAY_BIND": address, "GATEWAY_REPLICAS": self.name.split(".")[0], "GATEWAY_REPLICAS_ADDRESS": address,
-            "GATEWAY_REPLICAS_PORT": str(self.port), "GATEWAY_REPLICAS_KEY": str(self.key), **self.environment, **environment})
+        gateway = self.world.gateway(
+            self.text,
+            GATEWAY_TRUSTED_PROXIES="1",
+            GATEWAY_CLIENT_BUDGET="0",
+            **{
+                "GATEWAY_BIND": address,
+                "GATEWAY_REPLICAS": self.name.split(".")[0],
+                "GATEWAY_REPLICAS_ADDRESS": address,
+                "GATEWAY_REPLICAS_PORT": str(self.port),
+                "GATEWAY_REPLICAS_KEY": str(self.key),
+                **self.environment,
+                **environment,
+            },
+        )
         self.all.append(gateway.start(probe))
         return gateway
 
@@ -38,8 +50,7 @@ class Replicas:
         self.world.names.names[self.name] = [g.address for g in self.all]
 
     def meet(self):
-        wait("replicas that know each other", lambda: all(
-            (here(g), away(g)) == (len(self.all), 0) for g in self.all))
+        wait("replicas that know each other", lambda: all((here(g), away(g)) == (len(self.all), 0) for g in self.all))
 
     def end(self):
         """All but the first, which the story gives back."""
@@ -76,7 +87,7 @@ def processes(gateway):
 class Clients:
     """Keep their connections and ask as fast as they can, until each was refused so many times in a row, or `most` calls have passed."""
 
-    def __init__(self, gateways, path=PATH, each=2, refusals=150, most=10 ** 9, **headers):
+    def __init__(self, gateways, path=PATH, each=2, refusals=150, most=10**9, **headers):
         self.path, self.refusals, self.most, self.headers = path, refusals, most, headers
         self.passed, self.failures, self.stopping, self.lock = 0, [], False, threading.Lock()
         self.threads = [threading.Thread(target=self.run, args=(g,)) for g in gateways for _ in range(each)]
@@ -117,5 +128,6 @@ def saturated(gateways, least=0, **more):
         counts.append(clients.join())
         assert not clients.failures, clients.failures[:5]
         return sum(counts) >= least
+
     wait(f"{least} calls to pass", is_used_up)
     return sum(counts)

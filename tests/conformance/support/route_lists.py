@@ -4,6 +4,7 @@ It compares a real gateway with route_model.py.
 The property: no spelling, method or rewritten prefix reaches a backend's path with weaker guards than the route that names it.
 Where the author's intention is unclear, the compiler warns instead.
 """
+
 import collections
 import contextlib
 import http.client
@@ -26,28 +27,60 @@ from support.traffic import url
 from support.world import PATIENCE, running
 
 SEED = int(os.environ.get("SEED") or 1)
-STUB = {"openapi": "3.0.3", "info": {"title": "shop", "version": "v1"}, "x-apim-stub": True, "x-wso2-basePath": "/", "paths": {}}
+STUB = {
+    "openapi": "3.0.3",
+    "info": {"title": "shop", "version": "v1"},
+    "x-apim-stub": True,
+    "x-wso2-basePath": "/",
+    "paths": {},
+}
 ANYWHERE = {"allow": ["0.0.0.0/0", "::/0"]}
 METHODS = ["GET", "POST", "DELETE"]
-GUARDS = [{"scopes": ["write"]}, {"claims": {"role": ["boss"]}}, {"security": ["admins"]}, {"sourceRanges": OFFICE}, {"hidden": True},
-          {"respond": {"status": GONE}}]
-EXCEPTIONS = {"scopes": [], "claims": {}, "security": ["staff"], "sourceRanges": ANYWHERE, "hidden": False, "respond": {}}
+GUARDS = [
+    {"scopes": ["write"]},
+    {"claims": {"role": ["boss"]}},
+    {"security": ["admins"]},
+    {"sourceRanges": OFFICE},
+    {"hidden": True},
+    {"respond": {"status": GONE}},
+]
+EXCEPTIONS = {
+    "scopes": [],
+    "claims": {},
+    "security": ["staff"],
+    "sourceRanges": ANYWHERE,
+    "hidden": False,
+    "respond": {},
+}
 OF_PREFIXES = [{"scopes": ["audit"]}, {"claims": {"role": ["auditor"]}}, GUARDS[0], GUARDS[3], GUARDS[3]]
 FORGED = {"X-User": "root"}
 # For each kind of Model.warnings: the list whose entry it names, and a part of its text.
-WARNINGS = {"another backend": ("routes", "to another backend"), "all paths": ("routes", "reaches all of its paths"),
-            "omitted paths": ("routes", "that the document omits"), "closed path": ("routes", "lacks the setting"),
-            "joined": ("routes", "whose calls it takes"), "missed route": ("operations", "does not apply to the calls")}
+WARNINGS = {
+    "another backend": ("routes", "to another backend"),
+    "all paths": ("routes", "reaches all of its paths"),
+    "omitted paths": ("routes", "that the document omits"),
+    "closed path": ("routes", "lacks the setting"),
+    "joined": ("routes", "whose calls it takes"),
+    "missed route": ("operations", "does not apply to the calls"),
+}
 CALLS_PER_LIST = 150
 LISTS_PER_DOCUMENT = 8
 
 
 def jwt_securities(world, *names):
     """The Securities trust one issuer, and have their names as audiences."""
-    return [{"name": name, "type": "JWT", "issuers": [{"issuer": "login", "audience": name, "keys": [{"pem": world.tokens.pem}]}]} for name in names]
+    return [
+        {
+            "name": name,
+            "type": "JWT",
+            "issuers": [{"issuer": "login", "audience": name, "keys": [{"pem": world.tokens.pem}]}],
+        }
+        for name in names
+    ]
 
 
 # ---- lists ----
+
 
 def template_make(chance, has_parameter, is_prefix):
     segments = chance.choices("ab", k=chance.choice([0, 1, 1] if has_parameter else [0, 1, 1, 2]))
@@ -69,7 +102,9 @@ def route_make(chance, second_backend):
     for guard in chance.choices(GUARDS, [4, 2, 2, 4, 1, 1], k=chance.randint(0, 2)):
         route |= guard
     if chance.random() < 0.4:
-        route = {field: value for field, value in route.items() if field not in ("scopes", "claims", "security")} | {"open": True}
+        route = {field: value for field, value in route.items() if field not in ("scopes", "claims", "security")} | {
+            "open": True
+        }
     return route
 
 
@@ -91,22 +126,28 @@ def document_make(seed):
     group = seed // LISTS_PER_DOCUMENT
     chance = random.Random(group)
     paths = chance.sample(["/a", "/b", "/a/b", "/b/a", "/b/{p}", "/a/a/{p}"], 3 * (group % 2))
-    return [{"path": path, "methods": chance.sample(METHODS, chance.randint(1, 2))} | ({} if i else {"hidden": True})
-            for i, path in enumerate(paths)]
+    return [
+        {"path": path, "methods": chance.sample(METHODS, chance.randint(1, 2))} | ({} if i else {"hidden": True})
+        for i, path in enumerate(paths)
+    ]
 
 
 def spec_make(chance, ports, document=()):
     first, second = ({"url": url(port)} for port in ports)
     candidates = [route_make(chance, second) for _ in range(chance.randint(2, 6))]
     if chance.random() < 0.6:
-        candidates[0] = {field: value for field, value in candidates[0].items() if field not in ("methods", "backendPath")} | {"path": "/*"}
+        candidates[0] = {
+            field: value for field, value in candidates[0].items() if field not in ("methods", "backendPath")
+        } | {"path": "/*"}
     for route in list(candidates):
         if route["path"].endswith("/*") and route["path"].count("/") < 3 and chance.random() < 0.25:
             candidates += narrower_make(chance, route)
     has_chain = chance.random() < 0.1  # of routes that the rule for "/z/*" below selects
     if has_chain:
-        candidates += [{"path": "/z/*"} | EXCEPTIONS | GUARDS[0] | GUARDS[1],
-                       {"path": "/z/a/*"} | chance.choice([{}, EXCEPTIONS])]
+        candidates += [
+            {"path": "/z/*"} | EXCEPTIONS | GUARDS[0] | GUARDS[1],
+            {"path": "/z/a/*"} | chance.choice([{}, EXCEPTIONS]),
+        ]
     documented_paths = [own["path"] for own in document]
     candidates = [route for route in candidates if route["path"] not in documented_paths] or [{"path": "/z/*"}]
     for route, documented in itertools.product(candidates, document):
@@ -115,12 +156,17 @@ def spec_make(chance, ports, document=()):
     routes = list({(route["path"], "methods" in route): route for route in candidates}.values())
     rules = []
     if chance.random() < 0.4:
-        rules.append({"match": "*"} | chance.choice([{"open": True}, {"open": True}, GUARDS[0], GUARDS[1], GUARDS[3], {"hidden": False}]))
+        rules.append(
+            {"match": "*"}
+            | chance.choice([{"open": True}, {"open": True}, GUARDS[0], GUARDS[1], GUARDS[3], {"hidden": False}])
+        )
     named = chance.choice(routes)
     if chance.random() < 0.3 and [route["path"] for route in routes].count(named["path"]) == 1:
-        rules.append({"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"} | chance.choice(GUARDS[3:]))
+        rules.append(
+            {"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"} | chance.choice(GUARDS[3:])
+        )
     below = split(chance.choice(routes)["path"].replace("{p}", chance.choice(["{p}", "a", "b"])).removesuffix("*"))
-    prefix = "/" + "/".join((*below[:chance.choice([1, 2])], "*"))
+    prefix = "/" + "/".join((*below[: chance.choice([1, 2])], "*"))
     selected = [route for route in routes if is_below(split(route["path"]), prefix)]
     if has_chain:
         rules.append({"match": "/z/*"} | OF_PREFIXES[0] | OF_PREFIXES[1])
@@ -148,6 +194,7 @@ def openapi_make(world, document, folder):
 
 # ---- calls ----
 
+
 def callers_make(world):
     """Returns the headers of each caller, by the guards that they pass."""
     callers = {frozenset(): {}}
@@ -165,8 +212,12 @@ def echo_check(model, method, target, caller, echo):
     own = model.route_find(method, path)
     # A parameter takes no empty segment, and not "a;v" if a literal is "a". So a wider route may have the call.
     if "%3B" in target or needs_wildcard(target):
-        own = next(route for route in model.routes if route.explains(method, path, *received, caller)
-                   and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[:len(route.path) - 1])))
+        own = next(
+            route
+            for route in model.routes
+            if route.explains(method, path, *received, caller)
+            and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[: len(route.path) - 1]))
+        )
     assert not isinstance(own, int) and own.explains(method, path, *received, caller), echo["target"]
     if any("headers" in rule for rule in model.rules):
         assert "x-user" not in [name.lower() for name, _ in echo["headers"]], "the backend trusts the caller's X-User"
@@ -178,9 +229,15 @@ class Run:
     def __init__(self, world, ports, document=(), callers=None):
         self.world, self.ports, self.document = world, ports, document
         self.callers, self.seen = callers or callers_make(world), collections.Counter()
-        conf = {"version": 9, "securities": jwt_securities(world, "staff", "admins"),
-                "api": {"security": ["staff"], "backends": [{"url": url(ports[0])}],
-                        "routes": [{"path": "/z/*", "open": True}]}}
+        conf = {
+            "version": 9,
+            "securities": jwt_securities(world, "staff", "admins"),
+            "api": {
+                "security": ["staff"],
+                "backends": [{"url": url(ports[0])}],
+                "routes": [{"path": "/z/*", "open": True}],
+            },
+        }
         with tempfile.TemporaryDirectory() as folder:
             openapi = openapi_make(world, document, Path(folder)) if document else STUB
         self.pod = Pod(world, openapi, conf, GATEWAY_WORKERS="1")
@@ -189,7 +246,9 @@ class Run:
     def call(self, method, target, caller):
         source = "127.0.0.2" if "office" in caller else "127.0.0.1"
         if source not in self.connections:
-            self.connections[source] = http.client.HTTPConnection("127.0.0.1", self.pod.gateway.http, timeout=PATIENCE, source_address=(source, 0))
+            self.connections[source] = http.client.HTTPConnection(
+                "127.0.0.1", self.pod.gateway.http, timeout=PATIENCE, source_address=(source, 0)
+            )
         self.connections[source].request(method, target, headers=self.callers[caller - {"office"}] | FORGED)
         response = self.connections[source].getresponse()
         return response.status, response.read()
@@ -202,7 +261,9 @@ class Run:
         target = "/" + "/".join(path) if is_plain else spelling_make(chance, path)
         status, body = self.call(method, target, caller)
         try:
-            assert not is_plain or status in model.statuses(method, path, caller), f"expected {model.statuses(method, path, caller)}"
+            assert not is_plain or status in model.statuses(method, path, caller), (
+                f"expected {model.statuses(method, path, caller)}"
+            )
             if status == 200:
                 echo_check(model, method, target, caller, json.loads(body))
         except (AssertionError, StopIteration) as e:
@@ -211,7 +272,9 @@ class Run:
         self.seen["odd spellings"] += status == 200 and needs_wildcard(target)
         if is_plain and status == 200:
             self.rest_check(chance, model, method, path, caller)
-        self.seen["fell through"] += is_plain and status == 200 and model.route_find(method, path).path != model.matching(path)[0].path
+        self.seen["fell through"] += (
+            is_plain and status == 200 and model.route_find(method, path).path != model.matching(path)[0].path
+        )
 
     def rest_check(self, chance, model, method, path, caller):
         """Checks that a call which has passed also does so with an odd rest, unless a stricter route is near."""
@@ -227,8 +290,16 @@ class Run:
     def warnings_check(self, model):
         """Compiles the stage that the gateway has accepted, and looks for each warning that the model expects."""
         folder = self.pod.gateway.folder
-        lines = toolkit_run(self.world, "compile", "--swagger", folder / "swagger", "--out", folder / "compiled",
-                            "--conf", self.pod.stage / "candidate").stderr.splitlines()
+        lines = toolkit_run(
+            self.world,
+            "compile",
+            "--swagger",
+            folder / "swagger",
+            "--out",
+            folder / "compiled",
+            "--conf",
+            self.pod.stage / "candidate",
+        ).stderr.splitlines()
         for index, kind in set(model.warnings()):
             entries, text = WARNINGS[kind]
             place = f"warning: spec.{entries}[{index}]"
@@ -266,6 +337,19 @@ def route_lists_run(world, n):
                     run.list_check(seed)
             seen += run.seen
     print(f"# {n} lists of routes: {dict(seen)}", flush=True)
-    expected = {"lists", "refused lists", "fell through", "odd spellings", "odd rests", "warnings",
-                200, 400, 401, 403, 404, 405, GONE}
+    expected = {
+        "lists",
+        "refused lists",
+        "fell through",
+        "odd spellings",
+        "odd rests",
+        "warnings",
+        200,
+        400,
+        401,
+        403,
+        404,
+        405,
+        GONE,
+    }
     assert set(seen) >= expected | (set(WARNINGS) if n >= 500 else set()), seen

@@ -4,13 +4,23 @@ A path is a tuple of segments. Templates are compared as the sets of the paths i
 A guard is a word: a key of FIELDS. A caller is the set of the guards that it passes.
 A document is a list of routes without settings, each with one path. An overlay has removed those that are hidden.
 """
+
 import functools
 import itertools
 
 ALL_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS")
 PATHS = [path for n in range(5) for path in itertools.product("abz", repeat=n)]
-FIELDS = {"staff": "security", "admins": "security", "scope": "scopes", "claim": "claims", "office": "sourceRanges", "hidden": "hidden",
-          "respond": "respond", "audit": "scopes", "auditor": "claims"}
+FIELDS = {
+    "staff": "security",
+    "admins": "security",
+    "scope": "scopes",
+    "claim": "claims",
+    "office": "sourceRanges",
+    "hidden": "hidden",
+    "respond": "respond",
+    "audit": "scopes",
+    "auditor": "claims",
+}
 # The scopes, and the values of the claim "role", that stand for guards.
 VALUES = {"write": "scope", "audit": "audit", "boss": "claim", "auditor": "auditor"}
 CLOSING = {"hidden", "respond"}
@@ -25,7 +35,7 @@ def split(text):
 
 def matches(template, path):
     if template[-1:] == ("*",):
-        return matches(template[:-1], path[:len(template) - 1])
+        return matches(template[:-1], path[: len(template) - 1])
     return len(template) == len(path) and all(own in ("{p}", other) for own, other in zip(template, path, strict=True))
 
 
@@ -102,7 +112,7 @@ class Route:
 
     def target(self, path):
         value = dict(zip(self.path, path, strict=False)).get("{p}")
-        rest = {"{p}": (value,), "*": path[len(self.path) - 1:]}
+        rest = {"{p}": (value,), "*": path[len(self.path) - 1 :]}
         return tuple(itertools.chain(*(rest.get(segment, (segment,)) for segment in self.backend_path)))
 
     def sources(self, target):
@@ -110,14 +120,18 @@ class Route:
         if not matches(self.backend_path, target):
             return []
         value = dict(zip(self.backend_path, target, strict=False)).get("{p}")
-        parts = {"{p}": [(value,)] if value else [("a",), ("b",), ("z",)], "*": [target[len(self.backend_path) - 1:]]}
+        parts = {"{p}": [(value,)] if value else [("a",), ("b",), ("z",)], "*": [target[len(self.backend_path) - 1 :]]}
         choices = [parts.get(segment, [(segment,)]) for segment in self.path]
         return [sum(path, ()) for path in itertools.product(*choices)]
 
     def explains(self, method, path, port, target, caller):
         """Returns whether this route may send the caller's request to that target."""
-        return (method in self.methods and matches(self.path, path) and (self.port, self.target(path)) == (port, target)
-                and self.guards(method) <= caller)
+        return (
+            method in self.methods
+            and matches(self.path, path)
+            and (self.port, self.target(path)) == (port, target)
+            and self.guards(method) <= caller
+        )
 
 
 class Model:
@@ -150,11 +164,15 @@ class Model:
 
     def covers_document(self, at_backend):
         """Returns the routes that have a documented path of their backend, and more."""
+
         def paths(route):
             return extent(route.backend_path if at_backend else route.path)
-        return [own for own, other in itertools.permutations(self.routes, 2)
-                if other.is_documented and not own.is_documented and own.port == other.port
-                and paths(other) < paths(own)]
+
+        return [
+            own
+            for own, other in itertools.permutations(self.routes, 2)
+            if other.is_documented and not own.is_documented and own.port == other.port and paths(other) < paths(own)
+        ]
 
     # ---- routes that call no backend ----
 
@@ -167,16 +185,22 @@ class Model:
     def closed_pairs(self, port, method):
         """Yields each route that is hidden or responds, with each wider route that forwards to the backend."""
         for closed, wide in itertools.combinations(self.routes, 2):
-            if (not closed.is_documented and method in closed.methods and not closed.forwards(method)
-                    and wide.port == port and method in wide.fields.get("methods", ALL_METHODS)
-                    and wide.forwards(method if method in wide.methods else wide.methods[0])):
+            if (
+                not closed.is_documented
+                and method in closed.methods
+                and not closed.forwards(method)
+                and wide.port == port
+                and method in wide.fields.get("methods", ALL_METHODS)
+                and wide.forwards(method if method in wide.methods else wide.methods[0])
+            ):
                 yield closed, wide
 
     @staticmethod
     def is_inside(own, closed, wide):
         """Returns whether all calls of `own` go where `wide` would send those of `closed`."""
-        return all(any(matches(closed.path, source) for source in wide.sources(own.target(path)))
-                   for path in extent(own.path))
+        return all(
+            any(matches(closed.path, source) for source in wide.sources(own.target(path))) for path in extent(own.path)
+        )
 
     # ---- warnings ----
 
@@ -201,9 +225,13 @@ class Model:
                 for closed, wide in self.closed_pairs(own.port, method):
                     is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
                     # Only the next wider route at the backend counts, as in is_next_wider_at_backend.
-                    is_next = not any(route.port == own.port and extent(own.backend_path) < extent(route.backend_path)
-                                      and self.is_inside(route, closed, wide)
-                                      for route in self.routes if method in route.methods)
+                    is_next = not any(
+                        route.port == own.port
+                        and extent(own.backend_path) < extent(route.backend_path)
+                        and self.is_inside(route, closed, wide)
+                        for route in self.routes
+                        if method in route.methods
+                    )
                     is_lost = own.loses(method, closed.guards(method) & CLOSING)
                     if is_reached and is_next and is_lost and self.is_inside(own, closed, wide):
                         yield own.index, "closed path"
@@ -211,45 +239,66 @@ class Model:
             below = extent(split(rule["match"])) if rule["match"][0] == "/" else ()
             for path, method in itertools.product(below, ALL_METHODS):
                 own = self.route_find(method, path)
-                if (not isinstance(own, int) and not own.is_documented and "{p}" in own.path and own.forwards(method)
-                        and not is_below(own.path, rule["match"]) and own.path[-1] != "*"):
+                if (
+                    not isinstance(own, int)
+                    and not own.is_documented
+                    and "{p}" in own.path
+                    and own.forwards(method)
+                    and not is_below(own.path, rule["match"])
+                    and own.path[-1] != "*"
+                ):
                     yield index, "missed route"
 
     # ---- refusals ----
 
     def is_next_wider(self, own, other, method):
         for path in extent(own.path) & extent(other.path):
-            takers = [route for route in self.routes if matches(route.path, path) and (method in route.methods or route is other)]
+            takers = [
+                route
+                for route in self.routes
+                if matches(route.path, path) and (method in route.methods or route is other)
+            ]
             if takers[0] is own and [route for route in takers if route.port == own.port][1] is other:
                 return True
         return False
 
     def is_next_wider_at_backend(self, own, other, method):
         narrow, wide = extent(own.backend_path), extent(other.backend_path)
-        between = [route for route in self.routes if route.port == own.port and method in route.methods and narrow < extent(route.backend_path) < wide]
+        between = [
+            route
+            for route in self.routes
+            if route.port == own.port and method in route.methods and narrow < extent(route.backend_path) < wide
+        ]
         return (own.is_moved or other.is_moved) and method in other.methods and narrow <= wide and not between
 
     def must_refuse(self):
         return bool(self.covers_document(at_backend=False)) or any(
             own.loses(method, guards - other.joined())
             and (self.is_next_wider(own, other, method) or self.is_next_wider_at_backend(own, other, method))
-            for own, other, method, guards in self.pairs())
+            for own, other, method, guards in self.pairs()
+        )
 
     def may_refuse(self):
         def is_related(own, other):
             is_narrower = extent(own.path) & extent(other.path) and self.routes.index(own) < self.routes.index(other)
             is_sibling = own.path[-1:] == ("*",) and other.path == (*own.path[:-1], "{p}")
             return is_narrower or is_sibling or extent(own.backend_path) <= extent(other.backend_path)
+
         def is_refused_by_prefix(route, match):
             if is_below(route.path, match):  # An open route has no claims to check.
-                return route.prefixed.get("claims") and any(not route.guards(method) & {"staff", "admins"}
-                                                           for method in route.methods)
+                return route.prefixed.get("claims") and any(
+                    not route.guards(method) & {"staff", "admins"} for method in route.methods
+                )
             return match.startswith("/") and route.path[-1:] == ("*",) and extent(route.path) & extent(split(match))
-        return (self.covers_document(at_backend=False)
-                or any(own.loses(method, guards - (other.joined() - permissions(other.prefixed)))
-                       and is_related(own, other)
-                       for own, other, method, guards in self.pairs())
-                or any(is_refused_by_prefix(route, rule["match"]) for route in self.routes for rule in route.rules))
+
+        return (
+            self.covers_document(at_backend=False)
+            or any(
+                own.loses(method, guards - (other.joined() - permissions(other.prefixed))) and is_related(own, other)
+                for own, other, method, guards in self.pairs()
+            )
+            or any(is_refused_by_prefix(route, rule["match"]) for route in self.routes for rule in route.rules)
+        )
 
     # ---- calls ----
 
@@ -258,12 +307,22 @@ class Model:
 
     def is_apart(self, narrow, page):
         """Returns whether a GET may fall from a route to one with weaker guards, because they share no backend."""
+
         def is_escaped(match):
             ports = {route.port for route in self.routes if is_below(route.path, match)}
-            return (match.startswith("/") and extent(split(match)) & extent(narrow.path)
-                    and not is_below(page.path, match) and (not ports or page.port in ports))
-        return (narrow.port != page.port and page.forwards("GET") and all(map(narrow.forwards, narrow.methods))
-                and not any(is_escaped(rule["match"]) for rule in page.rules))
+            return (
+                match.startswith("/")
+                and extent(split(match)) & extent(narrow.path)
+                and not is_below(page.path, match)
+                and (not ports or page.port in ports)
+            )
+
+        return (
+            narrow.port != page.port
+            and page.forwards("GET")
+            and all(map(narrow.forwards, narrow.methods))
+            and not any(is_escaped(rule["match"]) for rule in page.rules)
+        )
 
     def route_find(self, method, path):
         """Returns the route that takes a call, or else the status."""
@@ -285,28 +344,52 @@ class Model:
         if isinstance(own, int):
             return {own}
         lacking = own.guards(method) - caller
-        steps = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401),
-                 *((guard, 403) for guard in VALUES.values()), ("respond", GONE))
+        steps = (
+            ("hidden", 404),
+            ("office", 403),
+            ("staff", 401),
+            ("admins", 401),
+            *((guard, 403) for guard in VALUES.values()),
+            ("respond", GONE),
+        )
         status = next((status for guard, status in steps if guard in lacking), 200)
-        rivals = [route for route in self.routes if route is not own and route.port == own.port and (own.is_moved or route.is_moved)
-                  and matches(route.backend_path, own.target(path)) and not extent(own.backend_path) <= extent(route.backend_path)]
-        is_stricter = any(not route.guards_below(other) <= own.guards(method)
-                          for route in rivals for other in route.methods)
-        is_stricter |= any(matches(closed.path, source) for closed, wide in self.closed_pairs(own.port, method)
-                           for source in wide.sources(own.target(path)))
+        rivals = [
+            route
+            for route in self.routes
+            if route is not own
+            and route.port == own.port
+            and (own.is_moved or route.is_moved)
+            and matches(route.backend_path, own.target(path))
+            and not extent(own.backend_path) <= extent(route.backend_path)
+        ]
+        is_stricter = any(
+            not route.guards_below(other) <= own.guards(method) for route in rivals for other in route.methods
+        )
+        is_stricter |= any(
+            matches(closed.path, source)
+            for closed, wide in self.closed_pairs(own.port, method)
+            for source in wide.sources(own.target(path))
+        )
         return {status, 400} if is_stricter and own.forwards(method) else {status}
 
     def may_refuse_rest(self, own, method, cut):
         """Returns whether a stricter route may match the part of a path before its cut, or lie below it."""
+
         def reaches(template, part):
-            return matches(template, part) or (len(template) > len(part) and matches(template[:len(part)], part))
-        stricter = [route for route in self.routes if route is not own
-                    and any(not route.guards(other) <= own.guards(method) for other in route.methods)]
+            return matches(template, part) or (len(template) > len(part) and matches(template[: len(part)], part))
+
+        stricter = [
+            route
+            for route in self.routes
+            if route is not own and any(not route.guards(other) <= own.guards(method) for other in route.methods)
+        ]
         moved = [route for route in stricter if route.port == own.port and (own.is_moved or route.is_moved)]
         # A route that is hidden or responds also has a path at the backends of wider routes.
-        return (any(reaches(route.path, cut) and rank(route.path) <= rank(own.path) for route in stricter)
-                or any(reaches(route.backend_path, own.target(cut)) for route in moved)
-                or any(self.closed_pairs(own.port, method)))
+        return (
+            any(reaches(route.path, cut) and rank(route.path) <= rank(own.path) for route in stricter)
+            or any(reaches(route.backend_path, own.target(cut)) for route in moved)
+            or any(self.closed_pairs(own.port, method))
+        )
 
     def guards_at_backend(self, own, method, path):
         """Returns the guards of the routes that name a path at the backend of `own`. A route that has all paths of `own` does not count,
@@ -321,7 +404,10 @@ class Model:
                 found |= route.guards_below(method)
             elif route.is_documented:  # The document omits this method, which `warnings` covers.
                 continue
-            elif not any(method in other.methods and (other.path, other.backend_path) == (route.path, route.backend_path) for other in naming):
+            elif not any(
+                method in other.methods and (other.path, other.backend_path) == (route.path, route.backend_path)
+                for other in naming
+            ):
                 found = found.union(*(route.guards_below(other) for other in route.methods))
         for closed, wide in self.closed_pairs(own.port, method):
             if self.closes(closed, wide, method, path) and not self.is_inside(own, closed, wide):

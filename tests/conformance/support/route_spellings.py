@@ -2,12 +2,24 @@
 
 A path is a tuple of decoded segments, as in route_model.py. An empty segment matches a parameter, as in Fastify.
 """
+
 import re
 from urllib.parse import unquote
 
 # Each has the weight with which it is chosen.
-SEGMENTS = {"{}": 24, "{upper}": 5, "{escape}": 2, "{}%3Bv": 2, "%3Bv": 1, "{};v": 3, "{};": 1, ";v": 1, "": 1,
-            "{}%5Cz": 1, "{}%3Bv;w": 1}
+SEGMENTS = {
+    "{}": 24,
+    "{upper}": 5,
+    "{escape}": 2,
+    "{}%3Bv": 2,
+    "%3Bv": 1,
+    "{};v": 3,
+    "{};": 1,
+    ";v": 1,
+    "": 1,
+    "{}%5Cz": 1,
+    "{}%3Bv;w": 1,
+}
 SEPARATORS = {"/": 24, "%2F": 5, "//": 2, "%5C": 2, "/;/": 1, "%2F%2F": 1, "/%5C": 1}
 ENDINGS = {"": 8, "/": 3, ".json": 3, ";v": 1, ";/z": 1, ".json;v": 1, "//": 1, "%5C": 1, "%5C..%5Ca": 1, "/..;/a": 1}
 # What applications send below a route's "*". The letter z is in no route.
@@ -75,5 +87,8 @@ def readings(target):
     """Returns each path as which a backend might read a target, with the name of one such backend."""
     found = {without_dots(read(target)): name for name, read in BACKENDS.items()}
     found |= {tuple(segment.lower() for segment in path): name for path, name in found.items()}
-    return found | {(*path[:-1], path[-1].partition(".")[0]): name for path, name in found.items()
-                    if path and not path[-1].startswith(".")}
+    return found | {
+        (*path[:-1], path[-1].partition(".")[0]): name
+        for path, name in found.items()
+        if path and not path[-1].startswith(".")
+    }

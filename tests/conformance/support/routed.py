@@ -1,4 +1,5 @@
 """An API with routes and no document, which a dedicated gateway or a member serves and changes in place."""
+
 import http.client
 import json
 import subprocess
@@ -14,11 +15,14 @@ PROTOCOLS = "--http1.1", "--http2"
 
 def serve(world, is_member, document=STUB, **environment):
     """Returns a gateway, and a function that replaces the API's routes and further fields."""
+
     def conf(*routes, **fields):
-        return {"version": 10, "securities": jwt_securities(world, "staff"),
-                "policies": {"resourcePolicies": [{"three": daily(3)}]},
-                "api": {"security": ["staff"], "backends": [{"url": url(world.backend.port)}], "routes": routes}
-                | fields}
+        return {
+            "version": 10,
+            "securities": jwt_securities(world, "staff"),
+            "policies": {"resourcePolicies": [{"three": daily(3)}]},
+            "api": {"security": ["staff"], "backends": [{"url": url(world.backend.port)}], "routes": routes} | fields,
+        }
 
     first = conf({"path": "/first/*", "open": True, "backends": [{"url": "http://127.0.0.1:1"}]})
     if is_member:
@@ -32,8 +36,19 @@ def serve(world, is_member, document=STUB, **environment):
 def curl(gateway, protocol, path, *options, body=None):
     """Calls the TLS port, and returns the status and the response's JSON. A body is sent without a length."""
     upload = [] if body is None else ["-T-", "-XPOST"]
-    command = ["curl", "-skg", "--path-as-is", "-m", str(PATIENCE), "-w", "\n%{http_code}", protocol, *upload, *options,
-               f"https://127.0.0.1:{gateway.https}{path}"]
+    command = [
+        "curl",
+        "-skg",
+        "--path-as-is",
+        "-m",
+        str(PATIENCE),
+        "-w",
+        "\n%{http_code}",
+        protocol,
+        *upload,
+        *options,
+        f"https://127.0.0.1:{gateway.https}{path}",
+    ]
     output = subprocess.run(command, input=body or b"", capture_output=True, check=False).stdout
     text, _, status = output.rpartition(b"\n")
     return int(status), json.loads(text)

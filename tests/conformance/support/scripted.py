@@ -1,4 +1,5 @@
 """A backend that sends the response which a request's body describes, and a client for HTTP/1.1 and HTTP/2."""
+
 import contextlib
 import http.server
 import json
@@ -13,7 +14,14 @@ EVENTS = {"Content-Type": "text/event-stream"}
 
 def script(*chunks, status=200, headers=None, end="whole"):
     """Returns a request body of 4,000 bytes. `end` is whole, broken or stalled. Status None sends nothing at all."""
-    return json.dumps({"status": status, "headers": {"Content-Type": "application/json"} | (headers or {}), "chunks": chunks, "end": end}).ljust(4000)
+    return json.dumps(
+        {
+            "status": status,
+            "headers": {"Content-Type": "application/json"} | (headers or {}),
+            "chunks": chunks,
+            "end": end,
+        }
+    ).ljust(4000)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -54,7 +62,16 @@ class ScriptedBackend(http.server.ThreadingHTTPServer):
 @contextlib.contextmanager
 def calling(gateway, protocol, path, body):
     """Yields the response's body as a file. The client disconnects at the end of the block."""
-    command = ["curl", "-skN", "-m", str(PATIENCE), protocol, "--json", body, f"https://127.0.0.1:{gateway.https}{path}"]
+    command = [
+        "curl",
+        "-skN",
+        "-m",
+        str(PATIENCE),
+        protocol,
+        "--json",
+        body,
+        f"https://127.0.0.1:{gateway.https}{path}",
+    ]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as client:
         try:
             yield client.stdout

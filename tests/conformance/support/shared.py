@@ -1,9 +1,10 @@
 """A shared gateway as it runs in a pod, with members and credentials in volumes that change as the kubelet changes them.
 
-    pod = SharedPod(world)
-    pod.add("orders", document, {"api": {...}}, credentials={"users": text})
-    gateway = pod.gateway.start()
+pod = SharedPod(world)
+pod.add("orders", document, {"api": {...}}, credentials={"users": text})
+gateway = pod.gateway.start()
 """
+
 import gzip
 import hashlib
 import http.client
@@ -20,8 +21,12 @@ from support.pod import jwt
 from support.world import PATIENCE, credentials_of, get, proc_read, wait
 
 NO_DENY_LIST = json.dumps({"type": "jwt", "entries": []})
-CANDIDATE_FILES = {"conf": "candidate", "revision": "candidate.revision", "documents.sha256": "candidate.documents.sha256",
-                   "environment": "candidate.environment"}
+CANDIDATE_FILES = {
+    "conf": "candidate",
+    "revision": "candidate.revision",
+    "documents.sha256": "candidate.documents.sha256",
+    "environment": "candidate.environment",
+}
 
 
 class Volume:
@@ -64,7 +69,9 @@ class SharedPod:
         self.members, self.credentials = Volume(folder / "members"), Volume(self.gateway.credentials)
         if settings:
             Volume(folder / "stage").update({"conf": json.dumps({"settings": settings})})
-        self.gateway.environment.update(GATEWAY_MEMBERS_DIR=str(self.members.folder), GATEWAY_STAGE_DIR=str(folder / "stage"))
+        self.gateway.environment.update(
+            GATEWAY_MEMBERS_DIR=str(self.members.folder), GATEWAY_STAGE_DIR=str(folder / "stage")
+        )
 
     def bundle(self, documents):
         """Takes one document as a dict, or the texts of documents and scripts by their file names."""
@@ -73,7 +80,9 @@ class SharedPod:
             with tempfile.TemporaryDirectory() as folder:
                 for name, text in ({"api.json": key} if "paths" in documents else documents).items():
                     Path(folder, name).write_text(text.replace("@BACKEND@", str(self.world.backend.port)))
-                subprocess.run([self.world.build / "bin/toolkit", "bundle", "--swagger", folder, "--out", folder], check=True)
+                subprocess.run(
+                    [self.world.build / "bin/toolkit", "bundle", "--swagger", folder, "--out", folder], check=True
+                )
                 self.bundles[key] = Path(folder, "documents.jsonl").read_bytes()
         return self.bundles[key]
 
@@ -83,12 +92,22 @@ class SharedPod:
         bundle = self.bundle(documents)
         digest = hashlib.sha256(bundle).hexdigest()
         self.n_revisions += 1
-        files = {"conf": json.dumps(conf), "revision": f"{name}-{self.n_revisions}", "documents.sha256": digest,
-                 "environment": json.dumps(environment) if environment else None}
-        self.members.files |= {f"{name}_{CANDIDATE_FILES[file] if is_candidate else file}": text for file, text in files.items()}
+        files = {
+            "conf": json.dumps(conf),
+            "revision": f"{name}-{self.n_revisions}",
+            "documents.sha256": digest,
+            "environment": json.dumps(environment) if environment else None,
+        }
+        self.members.files |= {
+            f"{name}_{CANDIDATE_FILES[file] if is_candidate else file}": text for file, text in files.items()
+        }
         self.members.files[f"{name}_bundle.{digest}"] = gzip.compress(bundle, mtime=0)
         for security in conf["securities"]:
-            usual = NO_DENY_LIST if security["type"].lower() == "jwt" else credentials_of(self.world.folder).get(security["name"])
+            usual = (
+                NO_DENY_LIST
+                if security["type"].lower() == "jwt"
+                else credentials_of(self.world.folder).get(security["name"])
+            )
             self.credentials.files.setdefault(f"{name}_{security['name']}.json", usual)
         self.credentials.files |= {f"{name}_{security}.json": text for security, text in (credentials or {}).items()}
         return files["revision"]
@@ -105,7 +124,9 @@ class SharedPod:
 
     def accept(self, name):
         files = self.members.files
-        self.members.update({f"{name}_{file}": files.pop(f"{name}_{candidate}", None) for file, candidate in CANDIDATE_FILES.items()})
+        self.members.update(
+            {f"{name}_{file}": files.pop(f"{name}_{candidate}", None) for file, candidate in CANDIDATE_FILES.items()}
+        )
 
     def add(self, name, *arguments, **options):
         """Adds or changes a member as api-svc does: a running gateway has to serve the candidate before it is accepted."""
@@ -134,17 +155,30 @@ class SharedPod:
 
     def refusal(self, name, revision):
         """Waits until the revision is served or refused. Returns None if it is served."""
+
         def decided():
             report = self.report(name)
             return revision in (report.get("revision"), report.get("refused", {}).get("revision")) and report
+
         return wait(f"a decision about {revision}", decided).get("refused")
 
     def pids(self):
-        return [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.nginx_children()]
+        return [
+            self.gateway.process.pid,
+            (self.gateway.folder / "run/nginx.pid").read_text().strip(),
+            *self.gateway.nginx_children(),
+        ]
 
     def memory_mib(self):
         """Returns the anonymous and shared memory of the launcher and nginx."""
-        return sum(int(kib) for pid in self.pids() for kib in re.findall(r"^Pss_(?:Anon|Shmem): +(\d+)", proc_read(pid, "smaps_rollup"), re.M)) / 1024
+        return (
+            sum(
+                int(kib)
+                for pid in self.pids()
+                for kib in re.findall(r"^Pss_(?:Anon|Shmem): +(\d+)", proc_read(pid, "smaps_rollup"), re.M)
+            )
+            / 1024
+        )
 
 
 def api(base_path, port="@BACKEND@", **root):
@@ -165,7 +199,9 @@ def serve_either(world, is_member, openapi, conf):
     """Serves one document with a dedicated gateway, or as a member of a shared one."""
     environment = {"GATEWAY_WORKERS": "1", "GATEWAY_CLIENT_BUDGET": "0"}
     if not is_member:
-        return world.gateway(compile_documents(world, {"a.json": json.dumps(openapi)}, conf=conf), **environment).start()
+        return world.gateway(
+            compile_documents(world, {"a.json": json.dumps(openapi)}, conf=conf), **environment
+        ).start()
     pod = SharedPod(world, **environment)
     pod.add("a", openapi, conf)
     return pod.gateway.start()

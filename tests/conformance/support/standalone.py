@@ -1,4 +1,5 @@
 """A gateway that was built from a folder of documents, without a cluster."""
+
 import subprocess
 
 from support.compiled import document
@@ -13,21 +14,37 @@ def built(world, name):
     (documents / "a.yaml").write_text(document("A", "/a", PATHS, backend))
     (documents / "more" / "b.json").write_text(
         '{"swagger": "2.0", "info": {"title": "B", "version": "1"}, "basePath": "/b", "x-wso2-production-endpoints": {"urls": ["%s"]}, '
-        '"paths": {"/open": {"get": {"x-auth-type": "None"}}}}' % backend)
+        '"paths": {"/open": {"get": {"x-auth-type": "None"}}}}' % backend
+    )
     pem = "".join(f"              {line}\n" for line in world.tokens.pem.splitlines())
     (world.folder / f"{name}.conf").write_text(
         "securities:\n  - name: default-security-jwt\n    type: JWT\n    issuers:\n"
-        f"      - issuer: https://issuer.test/token\n        keys:\n          - pem: |\n{pem}")
-    done = subprocess.run([world.build / "bin/toolkit", "build", documents, out, "--conf", world.folder / f"{name}.conf"],
-                          capture_output=True, text=True, check=False)
+        f"      - issuer: https://issuer.test/token\n        keys:\n          - pem: |\n{pem}"
+    )
+    done = subprocess.run(
+        [world.build / "bin/toolkit", "build", documents, out, "--conf", world.folder / f"{name}.conf"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert done.returncode == 0, done.stderr
     return out
 
 
 def answers(world, gateway):
     def status(path, *more):
-        command = ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", f"http://127.0.0.1:{gateway.http}{path}", *more]
+        command = [
+            "curl",
+            "-s",
+            "-o",
+            "/dev/null",
+            "-w",
+            "%{http_code}",
+            f"http://127.0.0.1:{gateway.http}{path}",
+            *more,
+        ]
         return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
     wait("the gateway's health", lambda: status("/health") == "200")
     bearer = "-H", "Authorization: Bearer " + world.tokens.get("")
     return [status("/a/secured"), status("/a/secured", *bearer), status("/a/open"), status("/b/open"), status("/c")]

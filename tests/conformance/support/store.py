@@ -1,4 +1,5 @@
 """The store of quotas on a real bus."""
+
 import base64
 import contextlib
 import http.client
@@ -18,7 +19,11 @@ class Store(Bus):
     def __init__(self, world):
         super().__init__(world.folder / f"store{next(numbers)}")
         conf = self.folder / "nats.conf"
-        conf.write_text(conf.read_text().replace("accounts {", "accounts {\nshop {jetstream: enabled, users: [{user: shop, password: shop}]}"))
+        conf.write_text(
+            conf.read_text().replace(
+                "accounts {", "accounts {\nshop {jetstream: enabled, users: [{user: shop, password: shop}]}"
+            )
+        )
         for name in ("username", "password"):
             (self.folder / name).write_text("shop")
         (self.folder / "key").write_bytes(os.urandom(32))
@@ -31,11 +36,22 @@ class Store(Bus):
 
     def start(self):
         super().start()
-        self.api("CREATE", {"name": "QUOTAS", "subjects": ["quotas.>"], "allow_direct": True, "max_msgs_per_subject": 32, "max_msg_size": 16384})
+        self.api(
+            "CREATE",
+            {
+                "name": "QUOTAS",
+                "subjects": ["quotas.>"],
+                "allow_direct": True,
+                "max_msgs_per_subject": 32,
+                "max_msg_size": 16384,
+            },
+        )
         return self
 
     def gateways(self):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.monitoring_port, timeout=PATIENCE)) as connection:
+        with contextlib.closing(
+            http.client.HTTPConnection("127.0.0.1", self.monitoring_port, timeout=PATIENCE)
+        ) as connection:
             connection.request("GET", "/connz")
             return [c for c in json.load(connection.getresponse())["connections"] if c.get("name") == "gateway"]
 
@@ -50,5 +66,9 @@ class Store(Bus):
         return found
 
     def calls(self, api=None):
-        totals = {batch[i:i + 16]: int.from_bytes(batch[i + 22:i + 28], "big") for batch in self.batches(api) for i in range(4, len(batch), RECORD_BYTES)}
+        totals = {
+            batch[i : i + 16]: int.from_bytes(batch[i + 22 : i + 28], "big")
+            for batch in self.batches(api)
+            for i in range(4, len(batch), RECORD_BYTES)
+        }
         return sum(totals.values())

@@ -1,4 +1,5 @@
 """Calls that stay open: server-sent events, a WebSocket and a gRPC stream. `echo` fails if the call was cut."""
+
 import socket
 import socketserver
 import threading
@@ -33,7 +34,11 @@ class Handler(socketserver.StreamRequestHandler):
         while head := self.rfile.read(9):
             payload, stream = self.rfile.read(int.from_bytes(head[:3], "big")), int.from_bytes(head[5:], "big")
             if head[3] == h2.HEADERS:
-                self.wfile.write(h2.frame(h2.HEADERS, h2.END_HEADERS, stream, b"\x88" + h2.literal(b"content-type", b"application/grpc")))
+                self.wfile.write(
+                    h2.frame(
+                        h2.HEADERS, h2.END_HEADERS, stream, b"\x88" + h2.literal(b"content-type", b"application/grpc")
+                    )
+                )
             elif head[3] == DATA:
                 self.wfile.write(h2.frame(DATA, 0, stream, payload))
 
@@ -74,7 +79,9 @@ class Events:
 class WebSocket:
     def __init__(self, gateway, path):
         self.socket = socket.create_connection(("127.0.0.1", gateway.http), PATIENCE)
-        self.socket.sendall(f"GET {path} HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n".encode())
+        self.socket.sendall(
+            f"GET {path} HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n".encode()
+        )
         expect(self.socket, b"HTTP/1.1 101")
 
     def echo(self):

@@ -1,4 +1,5 @@
 """An issuer that is strict about the requests that it gets."""
+
 import json
 
 from support import algorithms
@@ -9,8 +10,10 @@ from support.traffic import url
 class Strict(Handler):
     def do_GET(self):
         own = url(self.server.port)
-        kind, body = {"/.well-known/openid-configuration": ("application/json", {"issuer": own, "jwks_uri": own + "/keys"}),
-                      "/keys": (self.server.kind, {"keys": [self.server.jwk]})}[self.path]
+        kind, body = {
+            "/.well-known/openid-configuration": ("application/json", {"issuer": own, "jwks_uri": own + "/keys"}),
+            "/keys": (self.server.kind, {"keys": [self.server.jwk]}),
+        }[self.path]
         self.reply(200 if kind in self.headers["Accept"] else 406, json.dumps(body).encode(), kind)
 
     def do_POST(self):

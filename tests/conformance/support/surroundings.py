@@ -1,4 +1,5 @@
 """What a gateway under test talks to: backends, key managers and a name server."""
+
 import json
 
 from support import algorithms
@@ -15,16 +16,26 @@ class World:
         self.backend = Backend()
         self.tls = Backend(folder / "server.crt", folder / "server.key")
         self.untrusted = Backend(folder / "untrusted.crt", folder / "untrusted.key")
-        self.names = NameServer({"products.default.svc.cluster.local": [address], "tls.test": [address], "wrong-name.test": [address]}, address)
+        self.names = NameServer(
+            {"products.default.svc.cluster.local": [address], "tls.test": [address], "wrong-name.test": [address]},
+            address,
+        )
         self.refused = free_port()
-        (folder / "resolv.conf").write_text(f"# of a pod\nnameserver {address}:{self.names.port}\n"
-                                            "search default.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n")
+        (folder / "resolv.conf").write_text(
+            f"# of a pod\nnameserver {address}:{self.names.port}\n"
+            "search default.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
+        )
         (folder / "hosts").write_text(f"127.0.0.1 localhost\n{address}\tother in-hosts-file # a comment\n")
 
     def contract(self, **settings):
         text = (HERE / "contract.json").read_text().replace("127.0.0.1:@", self.address + ":@")
-        for name, value in {"PEM": json.dumps(self.tokens.pem)[1:-1], "BACKEND": self.backend.port, "REFUSED": self.refused,
-                            "TLS": self.tls.port, "UNTRUSTED": self.untrusted.port}.items():
+        for name, value in {
+            "PEM": json.dumps(self.tokens.pem)[1:-1],
+            "BACKEND": self.backend.port,
+            "REFUSED": self.refused,
+            "TLS": self.tls.port,
+            "UNTRUSTED": self.untrusted.port,
+        }.items():
             text = text.replace(f"@{name}@", str(value))
         contract = json.loads(text)
         contract["issuers"][0]["keys"] += algorithms.contract_keys(self.tokens.kinds)

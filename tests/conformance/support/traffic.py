@@ -1,4 +1,5 @@
 """A gateway with one worker and several Securities, and the parts of its documents."""
+
 import json
 import urllib.parse
 import urllib.request
@@ -13,16 +14,25 @@ CACHED = "x-wso2-response-cache: {enabled: true}\n"
 
 def contract(world, text, others=None, **conf):
     """A document at /a, and others by their base paths. Each issuer is called like its Security."""
-    securities = [{"name": name, "type": "JWT", "issuers": [{"issuer": name, "keys": [{"pem": world.tokens.pem}]}]}
-                  for name in ("staff", "partner", "default-security-jwt")]
-    securities += [{"name": "users", "type": "basic"}, {"name": "keys", "type": "apikey"},
-                   {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"}]
-    documents = {f"{name}.yaml": document(name, "/" + name, body) for name, body in {"a": text, **(others or {})}.items()}
+    securities = [
+        {"name": name, "type": "JWT", "issuers": [{"issuer": name, "keys": [{"pem": world.tokens.pem}]}]}
+        for name in ("staff", "partner", "default-security-jwt")
+    ]
+    securities += [
+        {"name": "users", "type": "basic"},
+        {"name": "keys", "type": "apikey"},
+        {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"},
+    ]
+    documents = {
+        f"{name}.yaml": document(name, "/" + name, body) for name, body in {"a": text, **(others or {})}.items()
+    }
     return compile_documents(world, documents, securities, conf)
 
 
 def serve(world, text, others=None, environment=None, **conf):
-    gateway = world.gateway(contract(world, text, others, **conf), GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0", **environment or {})
+    gateway = world.gateway(
+        contract(world, text, others, **conf), GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0", **environment or {}
+    )
     gateway.write_credentials("users", users(("alice", "secret")))
     gateway.write_credentials("opaque", key_manager())
     return gateway.start()
@@ -49,5 +59,10 @@ def daily(count, **more):
 
 def limited(**policies):
     """An operation for each policy, with its name as the path; and the policies."""
-    paths = {"/" + name: {"get": {"x-wso2-throttling-tier": name, "x-wso2-disable-security": name != "user"}} for name in policies}
-    return SECURED + f"paths: {json.dumps(paths)}", {"resourcePolicies": [{name: policy} for name, policy in policies.items()]}
+    paths = {
+        "/" + name: {"get": {"x-wso2-throttling-tier": name, "x-wso2-disable-security": name != "user"}}
+        for name in policies
+    }
+    return SECURED + f"paths: {json.dumps(paths)}", {
+        "resourcePolicies": [{name: policy} for name, policy in policies.items()]
+    }

@@ -1,4 +1,5 @@
 """Members of a shared gateway whose documents differ only in their base paths."""
+
 from support import edits
 from support.world import openssl
 

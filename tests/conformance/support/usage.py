@@ -1,4 +1,5 @@
 """A gateway that publishes usage reports, and functions that read them."""
+
 import json
 import time
 
@@ -10,8 +11,12 @@ def publishing(world, bus, password="gateway", contract=None, **environment):
 
 
 def usage_enable(world, gateway, bus, password="gateway"):
-    gateway.environment.update(GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
-                               GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"))
+    gateway.environment.update(
+        GATEWAY_USAGE_URL=bus.url,
+        GATEWAY_USAGE_API="shop/online.store",
+        GATEWAY_USAGE_SECONDS="1",
+        GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"),
+    )
     folder = gateway.folder / "usage"
     folder.mkdir()
     (folder / "username").write_text("gateway\n")

@@ -1,4 +1,5 @@
 """The manifests of the manual's page on web applications."""
+
 import re
 
 import yaml

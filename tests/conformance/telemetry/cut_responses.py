@@ -1,4 +1,5 @@
 """The log tells a whole response from one that was cut off."""
+
 import contextlib
 import signal
 import socket
@@ -38,7 +39,8 @@ def a_cut_response_is_logged_with_its_reason(world, _, protocol):
         "/a/broken": (200, "backend failed during the response"),
         "/a/stalled": (200, "backend timed out during the response"),
         "/a/left": (200, "client left during the response"),
-        "/a/stopped": (200, "gateway stopped during the response")}
+        "/a/stopped": (200, "gateway stopped during the response"),
+    }
     return gateway
 
 
@@ -46,10 +48,16 @@ def a_cut_response_is_logged_with_its_reason(world, _, protocol):
 def every_call_that_a_stopping_gateway_ends_is_logged_as_such(world, _, stop_signal):
     held = "paths: {/**: {post: {responses: {200: {content: {application/json: {schema: {type: object}}}}}}}}"
     with running(backend := ScriptedBackend(), streams := StreamBackend()), contextlib.ExitStack() as calls:
-        documents = {"a.yaml": document("A", "/a", OPEN + PATHS, backend.url),
-                     "h.yaml": document("H", "/held", OPEN + "x-apim-validation: {responses: enforce}\n" + held, backend.url),
-                     "s.yaml": document("S", "/s", OPEN + "paths: {/**: {get: {}, post: {}}}", f"http://127.0.0.1:{streams.port}")}
-        gateway = world.gateway(compile_documents(world, documents), GATEWAY_DRAIN_SECONDS="1", GATEWAY_WORKERS="1").start()
+        documents = {
+            "a.yaml": document("A", "/a", OPEN + PATHS, backend.url),
+            "h.yaml": document("H", "/held", OPEN + "x-apim-validation: {responses: enforce}\n" + held, backend.url),
+            "s.yaml": document(
+                "S", "/s", OPEN + "paths: {/**: {get: {}, post: {}}}", f"http://127.0.0.1:{streams.port}"
+            ),
+        }
+        gateway = world.gateway(
+            compile_documents(world, documents), GATEWAY_DRAIN_SECONDS="1", GATEWAY_WORKERS="1"
+        ).start()
         upload = calls.enter_context(socket.create_connection(("127.0.0.1", gateway.http)))
         upload.sendall(b"POST /a/upload HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n1")
         for _, protocol in PROTOCOLS:
@@ -61,8 +69,13 @@ def every_call_that_a_stopping_gateway_ends_is_logged_as_such(world, _, stop_sig
         gateway.stop(stop_signal)
     before, during = "gateway stopped before the response", "gateway stopped during the response"
     assert sorted((line["path"], line["status"], line.get("reason")) for line in gateway.log()) == [
-        ("/a/upload", 503, before), *[("/a/waiting", 503, before)] * 2, *[("/held/x", 503, before)] * 2,
-        ("/s/stream", 101, during), ("/s/stream", 200, during), ("/s/stream", 503, during)]
+        ("/a/upload", 503, before),
+        *[("/a/waiting", 503, before)] * 2,
+        *[("/held/x", 503, before)] * 2,
+        ("/s/stream", 101, during),
+        ("/s/stream", 200, during),
+        ("/s/stream", 503, during),
+    ]
     return gateway
 
 

@@ -2,6 +2,7 @@
 
 SEED=n draws other cases. FEATURES=cache,cors runs only the API with exactly those features, with the same cases as in a complete run.
 """
+
 import itertools
 import random
 import re
@@ -59,6 +60,8 @@ def every_setting_is_tested_for_transparency(*_):
 
 @pytest.mark.story
 def the_manual_lists_each_exception_to_transparency(*_):
-    section = (ROOT / "docs/concepts/gateway.md").read_text().split("\n## What the gateway changes\n")[1].split("\n## ")[0]
+    section = (
+        (ROOT / "docs/concepts/gateway.md").read_text().split("\n## What the gateway changes\n")[1].split("\n## ")[0]
+    )
     _heading, *rows = re.findall(r"^\| \[?([\w ]*\w)", section, re.M)
     assert rows == list(EXCEPTIONS)

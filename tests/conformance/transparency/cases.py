@@ -1,4 +1,5 @@
 """The requests that callers send, and the resources that the backend serves."""
+
 import dataclasses
 import functools
 import gzip
@@ -29,8 +30,10 @@ def request_of(method, *headers, body=b"", query=""):
     return Message(headers_parse(*headers), body, method, query)
 
 
-FORM = ('--b\r\nContent-Disposition: form-data; name="text"\r\n\r\nscan\r\n'
-        f'--b\r\nContent-Disposition: form-data; name="file"; filename="a"\r\n{BINARY}\r\n\r\n{text_of(40000)}\r\n--b--\r\n').encode()
+FORM = (
+    '--b\r\nContent-Disposition: form-data; name="text"\r\n\r\nscan\r\n'
+    f'--b\r\nContent-Disposition: form-data; name="file"; filename="a"\r\n{BINARY}\r\n\r\n{text_of(40000)}\r\n--b--\r\n'
+).encode()
 
 REQUESTS = {
     "get": request_of("GET"),
@@ -38,8 +41,12 @@ REQUESTS = {
     "delete": request_of("DELETE"),
     "options": request_of("OPTIONS"),
     "query": request_of("GET", query="?a=1&a=%2f+%C3%A9&&b&c=[]"),
-    "unusual headers": request_of("GET", "X-List: a", "X-List: b", "X_Under: 1", "X-Empty:", "X-Text: caf\xe9", f"X-Long: {text_of(5000)}"),
-    "from a proxy": request_of("GET", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https", "X-Real-IP: 192.0.2.1", "TE: trailers"),
+    "unusual headers": request_of(
+        "GET", "X-List: a", "X-List: b", "X_Under: 1", "X-Empty:", "X-Text: caf\xe9", f"X-Long: {text_of(5000)}"
+    ),
+    "from a proxy": request_of(
+        "GET", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https", "X-Real-IP: 192.0.2.1", "TE: trailers"
+    ),
     "from a page": request_of("GET", "Origin: https://shop.test", "X-Debug: 1", "X-Canary: 1"),
     "accepts gzip": request_of("GET", GZIP),
     "head accepts gzip": request_of("HEAD", GZIP),
@@ -123,7 +130,7 @@ def range_apply(response, unit, first, last):
         response.status = 416
         response.set("content-range", f"bytes */{size}")
     else:
-        response.status, response.body = 206, response.body[first:last + 1]
+        response.status, response.body = 206, response.body[first : last + 1]
         response.set("content-range", f"bytes {first}-{last}/{size}")
 
 
@@ -140,15 +147,32 @@ RESOURCES = {
     "gzip": Resource((JSON, SHARED, "Vary: Accept-Encoding"), prefers_gzip=True, is_personal=False),
     "digest": Resource((JSON, "Content-Digest: sha-256=:AAAA:")),
     "trailer": Resource((JSON, "Trailer: X-Sum"), framing="chunks"),
-    "events": Resource(("Content-Type: text/event-stream", "X-Accel-Buffering: no", "X-Accel-Expires: 60"), framing="chunks"),
-    "unusual headers": Resource((JSON, "Server: shop", "X-Powered-By: shop", "X-List: a", "X-List: b", "X-Empty:", "X-Text: caf\xe9",
-                                 "Access-Control-Allow-Origin: *")),
-    "hop-by-hop headers": Resource((JSON, "Connection: Upgrade, X-Hop", "Upgrade: h2c", "X-Hop: 1", "Keep-Alive: timeout=5")),
+    "events": Resource(
+        ("Content-Type: text/event-stream", "X-Accel-Buffering: no", "X-Accel-Expires: 60"), framing="chunks"
+    ),
+    "unusual headers": Resource(
+        (
+            JSON,
+            "Server: shop",
+            "X-Powered-By: shop",
+            "X-List: a",
+            "X-List: b",
+            "X-Empty:",
+            "X-Text: caf\xe9",
+            "Access-Control-Allow-Origin: *",
+        )
+    ),
+    "hop-by-hop headers": Resource(
+        (JSON, "Connection: Upgrade, X-Hop", "Upgrade: h2c", "X-Hop: 1", "Keep-Alive: timeout=5")
+    ),
     "cookies": Resource((JSON, SHARED, "Set-Cookie: a=1; Path=/", "Set-Cookie: b=2")),
     "shared json": Resource((JSON, SHARED, *FILE), is_personal=False),
     "shared file": Resource((JSON, SHARED, *FILE), path="files", size=40000, is_personal=False),
-    "shared without ranges": Resource((BINARY, SHARED, f"ETag: {TAG}", f"Last-Modified: {MODIFIED}", "Accept-Ranges: none"), path="files",
-                                      is_personal=False),
+    "shared without ranges": Resource(
+        (BINARY, SHARED, f"ETag: {TAG}", f"Last-Modified: {MODIFIED}", "Accept-Ranges: none"),
+        path="files",
+        is_personal=False,
+    ),
     "shared without validators": Resource((JSON, SHARED), is_personal=False),
     "shared chunks": Resource((BINARY, SHARED, *FILE), path="files", framing="chunks", is_personal=False),
     "private file": Resource((BINARY, "Cache-Control: private", *FILE), path="files"),
@@ -162,10 +186,24 @@ RESOURCES = {
 
 # Requests and resources that were written for each other. Every sample has them, because chance would rarely pair them.
 KEY_CASES = [
-    ("json", "json"), ("json with a trailer", "trailer"), ("get", "events"), ("head", "json"), ("delete", "no content"),
-    ("range", "shared json"), ("range", "private file"), ("range accepts gzip", "shared file"), ("refuses gzip", "gzip"),
-    ("has this version", "shared json"), ("demands an old version", "shared file"), ("accepts gzip", "digest"),
-    ("get", "varies in two lines"), ("get", "varies by anything"), ("upload", "begins early"), ("upload", "refuses early"),
-    ("from a proxy", "hop-by-hop headers"), ("from a page", "unusual headers"),
-    ("demands this version", "shared without validators"), ("demands this date", "shared without validators"),
+    ("json", "json"),
+    ("json with a trailer", "trailer"),
+    ("get", "events"),
+    ("head", "json"),
+    ("delete", "no content"),
+    ("range", "shared json"),
+    ("range", "private file"),
+    ("range accepts gzip", "shared file"),
+    ("refuses gzip", "gzip"),
+    ("has this version", "shared json"),
+    ("demands an old version", "shared file"),
+    ("accepts gzip", "digest"),
+    ("get", "varies in two lines"),
+    ("get", "varies by anything"),
+    ("upload", "begins early"),
+    ("upload", "refuses early"),
+    ("from a proxy", "hop-by-hop headers"),
+    ("from a page", "unusual headers"),
+    ("demands this version", "shared without validators"),
+    ("demands this date", "shared without validators"),
 ]

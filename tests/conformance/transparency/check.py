@@ -1,4 +1,5 @@
 """Sends cases through gateways, and compares what arrives at both ends."""
+
 import asyncio
 import collections
 import dataclasses
@@ -21,8 +22,13 @@ APIS_AT_ONCE = 8  # their calls keep both workers busy, and share the connection
 USERS = ("ann", "bob")
 SECONDS_AFTER_FAILURE = 120  # for finding further ones; each stalled call takes a minute
 PLENTY = {"count": 10**6, "unitTime": 1, "timeUnit": "min"}
-CONF = {"hooks": {"milliseconds": 50, "kilobytes": 4096},
-        "policies": {"resourcePolicies": [{"plenty": PLENTY}], "subscriptionPolicies": [{"Default": PLENTY}, {"Unauthenticated": PLENTY}]}}
+CONF = {
+    "hooks": {"milliseconds": 50, "kilobytes": 4096},
+    "policies": {
+        "resourcePolicies": [{"plenty": PLENTY}],
+        "subscriptionPolicies": [{"Default": PLENTY}, {"Unauthenticated": PLENTY}],
+    },
+}
 
 
 @dataclasses.dataclass
@@ -40,7 +46,10 @@ class Call:
 
 def securities_of(pem):
     issuer = {"issuer": CLAIMS["iss"], "keys": [{"pem": pem}]}
-    return [*({"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")), {"name": "users", "type": "basic"}]
+    return [
+        *({"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")),
+        {"name": "users", "type": "basic"},
+    ]
 
 
 def users_with(password):
@@ -49,7 +58,9 @@ def users_with(password):
 
 def messages_compare(what, actual, expected):
     for part in ("method", "target", "status"):
-        assert getattr(actual, part) == getattr(expected, part), f"{what} has another {part}: {getattr(actual, part)}, {actual.body[:200]}"
+        assert getattr(actual, part) == getattr(expected, part), (
+            f"{what} has another {part}: {getattr(actual, part)}, {actual.body[:200]}"
+        )
     assert actual.body == expected.body, f"{what} has another body: {actual.body[:60]}, expected {expected.body[:60]}"
     # The readers have checked the framing. A declared length must arrive, and otherwise the gateway chooses.
     for name in sorted((set(actual.headers) - {"content-length", "transfer-encoding"}) | set(expected.headers)):
@@ -68,10 +79,17 @@ def call_check(call, response):
             request.body = b""
         messages_compare("the request", call.received[0], request)
     else:
-        may_be_cached = call.api.has("cache") and SHARED in call.resource.headers and request.method in ("GET", "HEAD") and not request.body
+        may_be_cached = (
+            call.api.has("cache")
+            and SHARED in call.resource.headers
+            and request.method in ("GET", "HEAD")
+            and not request.body
+        )
         assert may_be_cached, f"the backend has not received the request: {response.status}, {response.body[:200]}"
         if response.status == expected.status == 416:  # the cache's own error
-            assert response.get("content-range") == expected.get("content-range"), "the response has another content-range"
+            assert response.get("content-range") == expected.get("content-range"), (
+                "the response has another content-range"
+            )
             return
     if call.is_compressed and response.body and response.get("content-encoding"):
         response.body = gzip.decompress(response.body)
@@ -93,7 +111,7 @@ class Run:
         async with await self.backend.start():
             for apis in groups.values():
                 for first in range(0, len(apis), APIS_AT_ONCE):
-                    await self.check_gateway({api: plan[api] for api in apis[first:first + APIS_AT_ONCE]})
+                    await self.check_gateway({api: plan[api] for api in apis[first : first + APIS_AT_ONCE]})
         self.failures += [(fault, "at the backend") for fault in self.backend.faults]
 
     async def check_gateway(self, plan):
@@ -101,8 +119,11 @@ class Run:
         await asyncio.gather(*(self.check_api(gateway, api, cases) for api, cases in plan.items()))
         await asyncio.to_thread(gateway.stop)  # the backend must still take its traces
         self.failures += [(f"nginx complains: {finding}", gateway.folder) for finding in gateway.findings()]
-        self.failures += [(f"a valid call is reported: {line}", gateway.folder)
-                          for line in gateway.log_path.read_text().splitlines() if "violation" in line]
+        self.failures += [
+            (f"a valid call is reported: {line}", gateway.folder)
+            for line in gateway.log_path.read_text().splitlines()
+            if "violation" in line
+        ]
 
     def encode(self, value):
         return json.dumps(value).replace("@STRICT@", self.backend.address)
@@ -127,9 +148,13 @@ class Run:
             if time.monotonic() > self.deadline:
                 break
             try:
-                await asyncio.wait_for(self.check_case(api, clients[transport], REQUESTS[request], RESOURCES[resource]), PATIENCE)
+                await asyncio.wait_for(
+                    self.check_case(api, clients[transport], REQUESTS[request], RESOURCES[resource]), PATIENCE
+                )
             except (AssertionError, EOFError, OSError, ValueError, asyncio.LimitOverrunError) as e:
-                self.failures.append((str(e) or repr(e), f'FEATURES={",".join(api.features)}: {transport}, "{request}" for "{resource}"'))
+                self.failures.append(
+                    (str(e) or repr(e), f'FEATURES={",".join(api.features)}: {transport}, "{request}" for "{resource}"')
+                )
                 self.deadline = min(self.deadline, time.monotonic() + SECONDS_AFTER_FAILURE)
                 clients[transport].close()
         for client in clients.values():
@@ -142,7 +167,15 @@ class Run:
         if api.has("cache"):
             turns.append(("ann", request))
         for user, template in turns:
-            call = Call(api, client, self.backend, user, self.tokens[user], self.build_request(api, user, template, path), resource)
+            call = Call(
+                api,
+                client,
+                self.backend,
+                user,
+                self.tokens[user],
+                self.build_request(api, user, template, path),
+                resource,
+            )
             client.add_framing(call.request)
             self.backend.calls[call.request.get("x-call")] = call
             response = await client.call(call.request)

@@ -1,4 +1,5 @@
 """A strict client for each transport. A client keeps its connection until the gateway announces that it will close it."""
+
 import asyncio
 import functools
 import ssl
@@ -82,9 +83,11 @@ class Http2(Client):
         await self.connect("h2")
         self.decoder, self.stream = hpack.Decoder(), -1
         self.windows = {0: DEFAULT_WINDOW}  # for sending, by stream; 0 is the connection
-        self.writer.write(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-                          + h2.frame(h2.SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, LARGE_WINDOW))
-                          + h2.frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", LARGE_WINDOW)))
+        self.writer.write(
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+            + h2.frame(h2.SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, LARGE_WINDOW))
+            + h2.frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", LARGE_WINDOW))
+        )
         *_, settings = await self.read_frame()
         self.initial_window = dict(struct.iter_unpack(">HI", settings))[INITIAL_WINDOW_SIZE]
         self.writer.write(h2.frame(h2.SETTINGS, ACK, 0))
@@ -101,11 +104,18 @@ class Http2(Client):
             unsent = self.send_body(unsent)
             is_complete = await self.receive(response)
         if response_has_body(request, response):
-            assert response.get("content-length") in ("", str(len(response.body))), "the body does not have its declared length"
+            assert response.get("content-length") in ("", str(len(response.body))), (
+                "the body does not have its declared length"
+            )
         return response
 
     def send_head(self, request, flags):
-        fields = [(":method", request.method), (":scheme", "https"), (":path", request.target), (":authority", request.get("host"))]
+        fields = [
+            (":method", request.method),
+            (":scheme", "https"),
+            (":path", request.target),
+            (":authority", request.get("host")),
+        ]
         fields += [line for line in request.lines() if line[0] != "host"]
         block = b"".join(h2.literal(name.encode(), value.encode("latin-1")) for name, value in fields)
         self.writer.write(h2.frame(h2.HEADERS, h2.END_HEADERS | flags, self.stream, block))

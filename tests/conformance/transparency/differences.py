@@ -3,6 +3,7 @@
 DIFFERENCES has the rows of the table in docs/concepts/gateway.md. Each function edits the outcome of a call through
 nginx, which then must be its outcome through the gateway.
 """
+
 import dataclasses
 import re
 import string
@@ -12,9 +13,22 @@ from unittest.mock import ANY
 from .message import Message
 
 UNRESERVED = string.ascii_letters + string.digits + "-._~"
-FORGED = {"forwarded", "proxy", "x-forwarded-port", "x-forwarded-prefix", "x-forwarded-scheme", "x-forwarded-server",
-          "x-forwarded-ssl", "x-forwarded-uri", "x-original-host", "x-original-url", "x-rewrite-url", "x-http-method",
-          "x-method-override", "x-jwt-assertion"}
+FORGED = {
+    "forwarded",
+    "proxy",
+    "x-forwarded-port",
+    "x-forwarded-prefix",
+    "x-forwarded-scheme",
+    "x-forwarded-server",
+    "x-forwarded-ssl",
+    "x-forwarded-uri",
+    "x-original-host",
+    "x-original-url",
+    "x-rewrite-url",
+    "x-http-method",
+    "x-method-override",
+    "x-jwt-assertion",
+}
 # nginx replaces or removes these too, but only in this spelling.
 REPLACED = {"x-real-ip", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-request-id"}
 
@@ -22,6 +36,7 @@ REPLACED = {"x-real-ip", "x-forwarded-for", "x-forwarded-host", "x-forwarded-pro
 @dataclasses.dataclass
 class Outcome:
     """What the backend and the caller have received. `request` is None if the proxy has refused the call."""
+
     request: Message | None
     response: Message
 
@@ -35,6 +50,7 @@ def escapes_normalize(_, outcome):
         if character in UNRESERVED:
             return character
         return match[0] if character == "/" else f"%{ord(character):02X}"
+
     path, mark, query = outcome.request.target.partition("?")
     outcome.request.target = re.sub(r"%..|[^\w\-.~!$&'()*+,;=:@/]", respell, path, flags=re.ASCII) + mark + query
 

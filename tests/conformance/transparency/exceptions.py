@@ -2,6 +2,7 @@
 
 Each function edits the request that the backend must receive, or the response that the caller must receive.
 """
+
 import re
 from unittest.mock import ANY
 
@@ -24,7 +25,9 @@ def base_path_add(call, response):
     if response.get("location") and not call.api.has("no-redirects"):
         response.set("location", call.api.base_path + response.get("location"))
     if call.api.has("cookie-paths") and response.get("set-cookie"):
-        response.headers["set-cookie"] = [line.replace("Path=/", f"Path={call.api.base_path}") for line in response.headers["set-cookie"]]
+        response.headers["set-cookie"] = [
+            line.replace("Path=/", f"Path={call.api.base_path}") for line in response.headers["set-cookie"]
+        ]
 
 
 def credentials_remove(call, request):
@@ -62,7 +65,9 @@ def hop_headers_remove(_, message):
 
 
 def plain_response_demand(call, request):
-    if call.api.has(*READS_RESPONSES, *VALIDATES_RESPONSES) or (call.api.has("llm-cost") and request.method not in ("GET", "HEAD")):
+    if call.api.has(*READS_RESPONSES, *VALIDATES_RESPONSES) or (
+        call.api.has("llm-cost") and request.method not in ("GET", "HEAD")
+    ):
         request.set("accept-encoding", "identity")
     if call.api.has(*READS_RESPONSES) or (call.api.has(*VALIDATES_RESPONSES) and call.resource.path == "data"):
         request.remove("range", "if-range")
@@ -86,7 +91,11 @@ def response_hooks_apply(call, response):
         response.set("x-hook", "ran")
     if call.api.has(*READS_RESPONSES) and call.request.method == "HEAD":
         response.remove("content-length")
-    if call.api.has("rewrite-response") and response_has_body(call.request, response) and response.get("content-type") != "text/event-stream":
+    if (
+        call.api.has("rewrite-response")
+        and response_has_body(call.request, response)
+        and response.get("content-type") != "text/event-stream"
+    ):
         response.body += b" "
         response.set("content-length", str(len(response.body)))
         response.remove("etag", "last-modified", "content-digest")

@@ -1,4 +1,5 @@
 """HTTP messages, and a strict reader and writer of HTTP/1 for both ends of a call."""
+
 import dataclasses
 import re
 
@@ -8,6 +9,7 @@ CHUNK_BYTES = 10000
 @dataclasses.dataclass
 class Message:
     """A request or a response. `headers` maps each lower-case name to the values of its lines."""
+
     headers: dict
     body: bytes = b""
     method: str = ""
@@ -54,7 +56,7 @@ def head_encode(first_line, message):
 def body_encode(message):
     if not message.get("transfer-encoding"):
         return message.body
-    chunks = [message.body[i:i + CHUNK_BYTES] for i in range(0, len(message.body), CHUNK_BYTES)]
+    chunks = [message.body[i : i + CHUNK_BYTES] for i in range(0, len(message.body), CHUNK_BYTES)]
     trailer = f"{message.get('trailer')}: 1\r\n".encode() if message.get("trailer") else b""
     return b"".join(b"%x\r\n%s\r\n" % (len(chunk), chunk) for chunk in chunks) + b"0\r\n" + trailer + b"\r\n"
 

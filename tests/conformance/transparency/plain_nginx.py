@@ -2,6 +2,7 @@
 
 The route and nginx's configuration are the manual's, too. SEED=n draws other calls, and CALLS=n sets their number.
 """
+
 import asyncio
 import collections
 import contextlib
@@ -32,32 +33,110 @@ CALLS = int(os.environ.get("CALLS") or 600)
 MAX_FAILURES = 20
 PAGE = HERE.parent.parent / "docs/concepts/gateway.md"
 
-SEGMENTS = ["a", "Wiki", "app.js", "", "*", "{id}", "a;b=1", ";jsessionid=7", "a%3Bb", "a%2Fb", "%2f", "CORP%5Cann",
-            "%5c", "https:", "a,b", "a%2cb", "a+b", "a%20b", "@me", "%40me", "%7e", "%61", "a[1]", "a|b", '"', "%25",
-            "%252e", "%3F", "%23", "%C3%A9", "%c3%a9", "\xc3\xa9", "%FF", "...", ".well-known", "apikey", "token",
-            "mcp", "metrics", "stage", "health/db"]
+SEGMENTS = [
+    "a",
+    "Wiki",
+    "app.js",
+    "",
+    "*",
+    "{id}",
+    "a;b=1",
+    ";jsessionid=7",
+    "a%3Bb",
+    "a%2Fb",
+    "%2f",
+    "CORP%5Cann",
+    "%5c",
+    "https:",
+    "a,b",
+    "a%2cb",
+    "a+b",
+    "a%20b",
+    "@me",
+    "%40me",
+    "%7e",
+    "%61",
+    "a[1]",
+    "a|b",
+    '"',
+    "%25",
+    "%252e",
+    "%3F",
+    "%23",
+    "%C3%A9",
+    "%c3%a9",
+    "\xc3\xa9",
+    "%FF",
+    "...",
+    ".well-known",
+    "apikey",
+    "token",
+    "mcp",
+    "metrics",
+    "stage",
+    "health/db",
+]
 RARE_SEGMENTS = [".", "..", "%2e%2E", "..;a", "a%2F..", "a%5C..%5Cb", "%", "%zz", "%00"]
-QUERIES = ["", "", "?", "?a=1&a=2", "?q=%2f+%c3%a9&&b", "?c=[]{}|^", "?a;b", "?next=https://a.test//b/../c?d", "?%",
-           "?apikey=1&access_token=2"]
+QUERIES = [
+    "",
+    "",
+    "?",
+    "?a=1&a=2",
+    "?q=%2f+%c3%a9&&b",
+    "?c=[]{}|^",
+    "?a;b",
+    "?next=https://a.test//b/../c?d",
+    "?%",
+    "?apikey=1&access_token=2",
+]
 REQUEST_HEADERS = [
-    *(f"{name}: 192.0.2.1" for name in sorted(FORGED | REPLACED)), "X_Real_IP: 192.0.2.1", "X.Forwarded.Prefix: /a",
-    "X-Forwarded-User: ann", "X_CSRF_Token: 1", "Sentry.Trace: 1", "Authorization: Bearer a.b.c", "apikey: 1",
-    "Proxy-Authorization: Basic YTpi", "Cookie: session=1; theme=dark", "Origin: https://other.test",
-    "Access-Control-Request-Method: PUT", "traceparent: 00-1-2-01", "Accept: text/event-stream", "Via: 1.1 front",
-    *(f"X-HTTP-Method-Override: {method}" for method in ("DELETE", "PUT", "GET", "PUT, DELETE"))]
+    *(f"{name}: 192.0.2.1" for name in sorted(FORGED | REPLACED)),
+    "X_Real_IP: 192.0.2.1",
+    "X.Forwarded.Prefix: /a",
+    "X-Forwarded-User: ann",
+    "X_CSRF_Token: 1",
+    "Sentry.Trace: 1",
+    "Authorization: Bearer a.b.c",
+    "apikey: 1",
+    "Proxy-Authorization: Basic YTpi",
+    "Cookie: session=1; theme=dark",
+    "Origin: https://other.test",
+    "Access-Control-Request-Method: PUT",
+    "traceparent: 00-1-2-01",
+    "Accept: text/event-stream",
+    "Via: 1.1 front",
+    *(f"X-HTTP-Method-Override: {method}" for method in ("DELETE", "PUT", "GET", "PUT, DELETE")),
+]
 HTTP1_HEADERS = ["Connection: X-List", "Keep-Alive: timeout=5", "Upgrade: h2c"]
 RESPONSE_HEADERS = [
-    *(f"Location: {url}" for url in ("/login?next=/a", "b/c", "//other.test/a", "http://wiki.test/a;b//c",
-                                     "https://wiki.test:8443/", "http://BACKEND/a/?b#c")),
-    "Link: <http://BACKEND/a?page=2>; rel=next", "Link: </a.css>; rel=preload", "Content-Location: /a",
-    "Set-Cookie: a=1; Path=/a; Domain=wiki.test", 'WWW-Authenticate: Basic realm="wiki"', "Retry-After: 5",
-    "Strict-Transport-Security: max-age=60", "Access-Control-Allow-Methods: PUT", "X_Under: 1"]
+    *(
+        f"Location: {url}"
+        for url in (
+            "/login?next=/a",
+            "b/c",
+            "//other.test/a",
+            "http://wiki.test/a;b//c",
+            "https://wiki.test:8443/",
+            "http://BACKEND/a/?b#c",
+        )
+    ),
+    "Link: <http://BACKEND/a?page=2>; rel=next",
+    "Link: </a.css>; rel=preload",
+    "Content-Location: /a",
+    "Set-Cookie: a=1; Path=/a; Domain=wiki.test",
+    'WWW-Authenticate: Basic realm="wiki"',
+    "Retry-After: 5",
+    "Strict-Transport-Security: max-age=60",
+    "Access-Control-Allow-Methods: PUT",
+    "X_Under: 1",
+]
 STATUSES = [201, 202, 301, 302, 307, 400, 401, 403, 404, 405, 418, 429, 500, 502, 503, 504]
 
 
 @dataclasses.dataclass
 class Call:
     """One request, and the response that the backend sends to it."""
+
     request: Message
     response: Message
     scheme: str
@@ -107,8 +186,9 @@ def headers_draw(chance, lines):
 
 def call_draw(chance, client, backend, is_member):
     request = chance.choice(list(REQUESTS.values())).copy()
-    segments = [chance.choice(RARE_SEGMENTS if chance.random() < 0.03 else SEGMENTS)
-                for _ in range(chance.randrange(5))]
+    segments = [
+        chance.choice(RARE_SEGMENTS if chance.random() < 0.03 else SEGMENTS) for _ in range(chance.randrange(5))
+    ]
     if request.get("expect"):
         segments = ["a"]  # the client insists on 100 Continue, which a refused call does not get
     request.target = "/" + "/".join(segments) + chance.choice(QUERIES)
@@ -149,8 +229,10 @@ async def calls_compare(backend, gateway, nginx, is_member):
             found, wanted = outcome_parts(actual), outcome_parts(expected)
             if parts := sorted(parts_compare(found, wanted)):
                 details = (f"{' '.join(p)} is {found.get(p)!r:.80}, expected {wanted.get(p)!r:.80}" for p in parts[:3])
-                failures.append(f"{transport}, {call.request.method} {call.request.target}: status "
-                                f"{actual.response.status}, expected {expected.response.status}; {'; '.join(details)}")
+                failures.append(
+                    f"{transport}, {call.request.method} {call.request.target}: status "
+                    f"{actual.response.status}, expected {expected.response.status}; {'; '.join(details)}"
+                )
         for pair in clients.values():
             for client in pair:
                 client.close()

@@ -1,4 +1,5 @@
 """Draws the cases for each combination of features, and runs such a plan."""
+
 import asyncio
 import itertools
 import os

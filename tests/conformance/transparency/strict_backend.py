@@ -1,4 +1,5 @@
 """A backend that records each request, and notices any byte that is not part of a well-framed one."""
+
 import asyncio
 import contextlib
 import socket
@@ -37,7 +38,9 @@ class StrictBackend:
         (method, target), headers = await head_read(reader, r"([A-Z]+) (/\S*) HTTP/1\.1")
         request = Message(headers, method=method, target=target)
         if target == "/service/forward":
-            assert method == "GET" and not request.get("content-length") and not request.get("transfer-encoding"), request.headers
+            assert method == "GET" and not request.get("content-length") and not request.get("transfer-encoding"), (
+                request.headers
+            )
             assert "token=" not in request.get("cookie") + request.get("x-original-url"), "the service got a token"
             lines = f"X-Signed-In: {request.get('cookie')}\r\nSet-Cookie: renewed={request.get('x-call')}; Path=/\r\n"
             writer.write(f"HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n{lines}\r\n".encode())

@@ -1,4 +1,5 @@
 """Clients of a gateway, of the portal and of the store of quotas."""
+
 import base64
 import contextlib
 import http.client
@@ -25,7 +26,9 @@ class Gateway:
         self.connection = http.client.HTTPSConnection(address, 9095, timeout=TIMEOUT_S, context=TLS)
 
     def request(self, token, user):
-        self.connection.request("GET", f"/{self.name}/products", headers={"Authorization": f"Bearer {token}", "X-User": str(user)})
+        self.connection.request(
+            "GET", f"/{self.name}/products", headers={"Authorization": f"Bearer {token}", "X-User": str(user)}
+        )
         response = self.connection.getresponse()
         return response, response.read()
 
@@ -55,8 +58,13 @@ class Portal:
 
     def ask(self, path, authorization=None, body=None, form=None, method=None):
         text = urllib.parse.urlencode(form) if form else body and json.dumps(body)
-        headers = {"Authorization": authorization or self.bearer, "Content-Type": "application/" + ("x-www-form-urlencoded" if form else "json")}
-        with contextlib.closing(http.client.HTTPSConnection(self.address, 32001, timeout=TIMEOUT_S, context=TLS)) as connection:
+        headers = {
+            "Authorization": authorization or self.bearer,
+            "Content-Type": "application/" + ("x-www-form-urlencoded" if form else "json"),
+        }
+        with contextlib.closing(
+            http.client.HTTPSConnection(self.address, 32001, timeout=TIMEOUT_S, context=TLS)
+        ) as connection:
             connection.request(method or ("POST" if text else "GET"), path, text, headers)
             response = connection.getresponse()
             reply = response.read()
@@ -67,9 +75,14 @@ class Portal:
         return self.ask(f"/api/am/store/v1/{path}", body=body or None, method=method)
 
     def sign_in(self):
-        program = self.ask("/client-registration/v0.17/register", basic("admin", self.password), {"clientName": "fleet"})
+        program = self.ask(
+            "/client-registration/v0.17/register", basic("admin", self.password), {"clientName": "fleet"}
+        )
         form = {"grant_type": "password", "username": "admin", "password": self.password, "scope": "apim:subscribe"}
-        self.bearer = "Bearer " + self.ask("/oauth2/token", basic(program["clientId"], program["clientSecret"]), form=form)["access_token"]
+        self.bearer = (
+            "Bearer "
+            + self.ask("/oauth2/token", basic(program["clientId"], program["clientSecret"]), form=form)["access_token"]
+        )
 
     def api_ids(self):
         return {api["name"]: api["id"] for api in self.store("apis?limit=100")["list"]}
@@ -77,10 +90,14 @@ class Portal:
     def subscribe(self, gateways):
         """Gives them the token of a new application."""
         ids = self.api_ids()
-        application = self.store("applications", name=f"{gateways[0].ns}-{gateways[0].name}", throttlingPolicy="Unlimited")["applicationId"]
+        application = self.store(
+            "applications", name=f"{gateways[0].ns}-{gateways[0].name}", throttlingPolicy="Unlimited"
+        )["applicationId"]
         self.applications.append(application)
         for gateway in gateways:
-            self.store("subscriptions", applicationId=application, apiId=ids[gateway.name], throttlingPolicy="Unlimited")
+            self.store(
+                "subscriptions", applicationId=application, apiId=ids[gateway.name], throttlingPolicy="Unlimited"
+            )
         key = self.store(f"applications/{application}/generate-keys", keyType="PRODUCTION")
         form = {"grant_type": "client_credentials", "validity_period": 30 * 86400}
         token = self.ask("/oauth2/token", basic(key["consumerKey"], key["consumerSecret"]), form=form)["access_token"]
@@ -88,7 +105,11 @@ class Portal:
             gateway.token = token
 
     def calls(self):
-        return sum(row["calls"]["ok"] for a in self.applications for row in self.ask(f"/api/portal/v1/applications/{a}/usage?days=31")["rows"])
+        return sum(
+            row["calls"]["ok"]
+            for a in self.applications
+            for row in self.ask(f"/api/portal/v1/applications/{a}/usage?days=31")["rows"]
+        )
 
 
 def basic(user, password):
@@ -103,11 +124,16 @@ def stored_calls(address, login, name):
     with socket.create_connection(address, TIMEOUT_S) as plain:
         plain.recv(65536)
         with TLS.wrap_socket(plain) as secure, secure.makefile("rb") as replies:
-            secure.sendall(f"CONNECT {hello}\r\nSUB _INBOX.gateway.fleet 1\r\n"
-                           f"PUB $JS.API.DIRECT.GET.QUOTAS _INBOX.gateway.fleet {len(request)}\r\n{request}\r\n".encode())
+            secure.sendall(
+                f"CONNECT {hello}\r\nSUB _INBOX.gateway.fleet 1\r\n"
+                f"PUB $JS.API.DIRECT.GET.QUOTAS _INBOX.gateway.fleet {len(request)}\r\n{request}\r\n".encode()
+            )
             for words in (line.split() for line in replies if line.startswith(b"HMSG")):
-                batch = replies.read(int(words[-1]))[int(words[-2]):]
+                batch = replies.read(int(words[-1]))[int(words[-2]) :]
                 if not batch:
                     break
-                totals |= {batch[i:i + 16]: int.from_bytes(batch[i + 22:i + 28], "big") for i in range(4, len(batch), RECORD_BYTES)}
+                totals |= {
+                    batch[i : i + 16]: int.from_bytes(batch[i + 22 : i + 28], "big")
+                    for i in range(4, len(batch), RECORD_BYTES)
+                }
     return sum(totals.values())

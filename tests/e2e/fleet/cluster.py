@@ -1,4 +1,5 @@
 """The fleet's objects, and what the cluster and its machine report about them."""
+
 import base64
 import collections
 import contextlib
@@ -20,7 +21,9 @@ def get(*words):
 
 
 def apply(objects):
-    kubectl("apply", "--server-side", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    kubectl(
+        "apply", "--server-side", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+    )
 
 
 def entries(secret):
@@ -33,27 +36,52 @@ def ours(kind, spec, **metadata):
 
 def namespace(fleet, name):
     """Its quotas last two months, so that no window ends during a run."""
-    quota = {"type": "advance", "timeUnit": "month", "unitTime": 2, "requestCount": {"limit": 10**6}, "per": {"header": "X-User"}}
-    return [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": {"fleet": fleet}}},
-            *(ours("RateLimiting", quota, name=limit, namespace=name) for limit in QUOTAS)]
+    quota = {
+        "type": "advance",
+        "timeUnit": "month",
+        "unitTime": 2,
+        "requestCount": {"limit": 10**6},
+        "per": {"header": "X-User"},
+    }
+    return [
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": {"fleet": fleet}}},
+        *(ours("RateLimiting", quota, name=limit, namespace=name) for limit in QUOTAS),
+    ]
 
 
 def document(gateway, release):
     operation = {"get": {"responses": {"200": {"description": "fine"}}}}
-    text = json.dumps({"openapi": "3.0.0", "info": {"title": gateway.name, "version": f"1.{release}.0"},
-                       "paths": {"/products": operation, f"/release-{release}": operation}})
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": gateway.name + "-openapi", "namespace": gateway.ns},
-            "data": {"openapi.json": text}}
+    text = json.dumps(
+        {
+            "openapi": "3.0.0",
+            "info": {"title": gateway.name, "version": f"1.{release}.0"},
+            "paths": {"/products": operation, f"/release-{release}": operation},
+        }
+    )
+    return {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"name": gateway.name + "-openapi", "namespace": gateway.ns},
+        "data": {"openapi.json": text},
+    }
 
 
 def api(fleet, gateway):
-    spec = {"definition": {"configmapName": gateway.name + "-openapi"}, "basePath": f"/{gateway.name}", "publishedVersion": "v1",
-            "backends": [{"url": f"http://products.{fleet}.svc.cluster.local"}], "rateLimits": QUOTAS}
+    spec = {
+        "definition": {"configmapName": gateway.name + "-openapi"},
+        "basePath": f"/{gateway.name}",
+        "publishedVersion": "v1",
+        "backends": [{"url": f"http://products.{fleet}.svc.cluster.local"}],
+        "rateLimits": QUOTAS,
+    }
     return ours("API", spec, name=gateway.name, namespace=gateway.ns, labels={"fleet": fleet})
 
 
 def policy(fleet, edition, **overrides):
-    spec = {"namespaces": [f"{fleet}-*"], "overrides": {"headers": {"response": {"set": {"X-Edition": edition}}}, **overrides}}
+    spec = {
+        "namespaces": [f"{fleet}-*"],
+        "overrides": {"headers": {"response": {"set": {"X-Edition": edition}}}, **overrides},
+    }
     return ours("APIPolicy", spec, name=fleet, labels={"fleet": fleet})
 
 
@@ -61,9 +89,19 @@ def company_login(fleet):
     """A Security of the operator's namespace with its certificate, and a token of the user "somebody"."""
     metadata = {"name": fleet, "namespace": "wso2-system", "labels": {"fleet": fleet}}
     with tempfile.TemporaryDirectory() as folder:
-        token = subprocess.check_output([pathlib.Path("deploy/samples/scenario-16/partner.sh").resolve()], cwd=folder, text=True).strip()
-        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"crt": pathlib.Path(folder, "partner.crt").read_text()}}
-    spec = {"type": "JWT", "securityConfig": [{"issuer": "https://partner.example", "audience": "stores", "certificate": fleet}]}
+        token = subprocess.check_output(
+            [pathlib.Path("deploy/samples/scenario-16/partner.sh").resolve()], cwd=folder, text=True
+        ).strip()
+        secret = {
+            "apiVersion": "v1",
+            "kind": "Secret",
+            "metadata": metadata,
+            "stringData": {"crt": pathlib.Path(folder, "partner.crt").read_text()},
+        }
+    spec = {
+        "type": "JWT",
+        "securityConfig": [{"issuer": "https://partner.example", "audience": "stores", "certificate": fleet}],
+    }
     return [secret, ours("Security", spec, **metadata)], token
 
 
@@ -80,8 +118,12 @@ def ready_images(fleet):
 def containers(fleet):
     """The status of each container of the operator, the portal and the gateways."""
     pods = json.loads(kubectl("get", "--raw", "/api/v1/pods"))["items"]
-    return {(pod["metadata"]["name"], c["name"]): c for pod in pods for c in pod["status"].get("containerStatuses", [])
-            if re.fullmatch(f"wso2|wso2-system|{fleet}-.*", pod["metadata"]["namespace"])}
+    return {
+        (pod["metadata"]["name"], c["name"]): c
+        for pod in pods
+        for c in pod["status"].get("containerStatuses", [])
+        if re.fullmatch(f"wso2|wso2-system|{fleet}-.*", pod["metadata"]["namespace"])
+    }
 
 
 def processes(statuses):
@@ -97,7 +139,10 @@ def processes(statuses):
 def working_set_mib(process):
     """Of its container, as the kubelet computes it."""
     groups = dict(line.split(":", 2)[1:] for line in (process / "cgroup").read_text().splitlines())
-    usage = pathlib.Path("/sys/fs/cgroup" + (f"/memory{groups['memory']}/memory.usage_in_bytes" if "memory" in groups else f"{groups['']}/memory.current"))
+    usage = pathlib.Path(
+        "/sys/fs/cgroup"
+        + (f"/memory{groups['memory']}/memory.usage_in_bytes" if "memory" in groups else f"{groups['']}/memory.current")
+    )
     inactive = re.findall(r"^inactive_file (\d+)", usage.with_name("memory.stat").read_text(), re.MULTILINE)[0]
     return (int(usage.read_text()) - int(inactive)) / 2**20
 

@@ -1,4 +1,5 @@
 """overload.py GATEWAY-ADDRESS BACKEND-ADDRESS BACKEND-PORT LOAD...: runs the loads at once, beside calls that must pass."""
+
 import collections
 import http.client
 import os
@@ -77,13 +78,21 @@ def main():
             assert clients.call("/health") == FINE
             healthy[clients.call("/shop/fine")] += 1
             peak = max(peak, metric("gateway_memory_used_bytes"))
-        print(f"# {', '.join(load.result() for load in running.values())}; {healthy[FINE]} healthy calls; at most {peak // MIB} MiB in use")
+        print(
+            f"# {', '.join(load.result() for load in running.values())}; {healthy[FINE]} healthy calls; at most {peak // MIB} MiB in use"
+        )
         assert set(healthy) == {FINE}, healthy
         for websocket in opened["websockets"]:
             crowd.echo(websocket, 40_000)
-        wait("the responses", lambda: backend.release(40_000) or metric("gateway_open_calls") == len(opened["websockets"]))
+        wait(
+            "the responses",
+            lambda: backend.release(40_000) or metric("gateway_open_calls") == len(opened["websockets"]),
+        )
         assert set(map(crowd.outcome, opened["calls"])) <= {FINE, SHED}
-    wait("the memory to return", lambda: metric("gateway_open_calls") == 0 and metric("gateway_memory_used_bytes") < 32 * MIB)
+    wait(
+        "the memory to return",
+        lambda: metric("gateway_open_calls") == 0 and metric("gateway_memory_used_bytes") < 32 * MIB,
+    )
     with clients:
         assert clients.upload(8 * MIB) == FINE and len(clients.websockets(100)) == 100
 

@@ -1,4 +1,5 @@
 """A FastAPI service that knows nothing of the gateway. It responds with what it has received."""
+
 import asyncio
 import os
 from decimal import Decimal

@@ -1,4 +1,5 @@
 """Three releases of a FastAPI service. The third tries to open an operation, which a fetched document may not."""
+
 import os
 
 from fastapi import FastAPI
@@ -18,6 +19,7 @@ async def get_order(number: int):
 
 
 if release >= 2:
+
     @app.get("/refunds")
     async def list_refunds():
         return []

@@ -1,4 +1,5 @@
 """Finds the references in the CRDs by their descriptions, and checks that each follows the prefix of a kustomization."""
+
 import json
 import re
 import subprocess
@@ -8,13 +9,28 @@ from pathlib import Path
 import yaml
 
 OURS = "wso2.com/v1alpha1"
-TARGETS = {"ConfigMap": "v1", "Secret": "v1", "Service": "v1", "Gateway": "gateway.networking.k8s.io/v1",
-           "Security": OURS, "RateLimiting": OURS, "TargetEndpoint": OURS, "SharedGateway": OURS}
+TARGETS = {
+    "ConfigMap": "v1",
+    "Secret": "v1",
+    "Service": "v1",
+    "Gateway": "gateway.networking.k8s.io/v1",
+    "Security": OURS,
+    "RateLimiting": OURS,
+    "TargetEndpoint": OURS,
+    "SharedGateway": OURS,
+}
 REFERENCE = re.compile(rf"(?:A |The |(?:The names?|Name) of (?:the|a) )?({'|'.join(TARGETS)})s?[ ,.](?!listener)")
 # A field whose name or description mentions a kind must be found as a reference, or be listed here.
 MENTION = re.compile("|".join([*TARGETS, "Securities", "(?i:secret|configmap)"]))
-NO_REFERENCES = {"deploy.dockerImage", "deploy.name", "parentRef.namespace", "parentRef.sectionName", "secretNamespace",
-                 "service.loadBalancerClass", "sharedKey.entry"}
+NO_REFERENCES = {
+    "deploy.dockerImage",
+    "deploy.name",
+    "parentRef.namespace",
+    "parentRef.sectionName",
+    "secretNamespace",
+    "service.loadBalancerClass",
+    "sharedKey.entry",
+}
 
 
 def fields_walk(schema, path, description=""):
@@ -30,7 +46,11 @@ def fields_walk(schema, path, description=""):
 
 def references_find(spec):
     """Yields the path and target of each reference, including the shorthands and rules that repeat its field."""
-    fields = [(path, next(filter(None, reversed(path))), text) for path, text in fields_walk(spec, []) if "Not supported" not in text]
+    fields = [
+        (path, next(filter(None, reversed(path))), text)
+        for path, text in fields_walk(spec, [])
+        if "Not supported" not in text
+    ]
     matches = [REFERENCE.match(text.replace("Securities", "Security")) for _, _, text in fields]
     by_name = {name: match[1] for (_, name, _), match in zip(fields, matches, strict=True) if match and name != "name"}
     for (path, name, text), match in zip(fields, matches, strict=True):
@@ -47,23 +67,43 @@ def value_nest(path, value):
     return value
 
 
-objects = [{"apiVersion": version, "kind": kind, "metadata": {"name": kind.lower()}} for kind, version in TARGETS.items()]
+objects = [
+    {"apiVersion": version, "kind": kind, "metadata": {"name": kind.lower()}} for kind, version in TARGETS.items()
+]
 expected = {}
 for file in sorted(Path("deploy/crds").glob("*.yaml")):
     for crd in yaml.load_all(file.read_text(), yaml.CSafeLoader):
         if crd["kind"] != "CustomResourceDefinition" or crd["spec"]["names"]["kind"].startswith("Portal"):
             continue
-        for path, target in references_find(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]):
+        for path, target in references_find(
+            crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]
+        ):
             name = f"user-{len(objects)}"
-            objects.append({"apiVersion": OURS, "kind": crd["spec"]["names"]["kind"], "metadata": {"name": name},
-                            "spec": value_nest(path, target.lower())})
+            objects.append(
+                {
+                    "apiVersion": OURS,
+                    "kind": crd["spec"]["names"]["kind"],
+                    "metadata": {"name": name},
+                    "spec": value_nest(path, target.lower()),
+                }
+            )
             expected[f"new-{name}"] = value_nest(path, f"new-{target.lower()}")
 
 with tempfile.TemporaryDirectory() as folder:
     Path(folder, "objects.yaml").write_text(yaml.safe_dump_all(objects))
-    Path(folder, "references.yaml").write_text(re.search(r"^nameReference:[^`]*", Path("docs/pipelines.md").read_text(), re.MULTILINE)[0])
-    Path(folder, "kustomization.yaml").write_text(json.dumps(
-        {"namePrefix": "new-", "namespace": "shop", "resources": ["objects.yaml"], "configurations": ["references.yaml"]}))
+    Path(folder, "references.yaml").write_text(
+        re.search(r"^nameReference:[^`]*", Path("docs/pipelines.md").read_text(), re.MULTILINE)[0]
+    )
+    Path(folder, "kustomization.yaml").write_text(
+        json.dumps(
+            {
+                "namePrefix": "new-",
+                "namespace": "shop",
+                "resources": ["objects.yaml"],
+                "configurations": ["references.yaml"],
+            }
+        )
+    )
     rendered = yaml.safe_load_all(subprocess.check_output(["kubectl", "kustomize", folder]))
 
 missed = [(o["kind"], o["spec"]) for o in rendered if o.get("spec") != expected.get(o["metadata"]["name"])]

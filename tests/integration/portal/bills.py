@@ -15,7 +15,12 @@ WINDOW = 200
 def publish(user, messages):
     """Publishes (subject, headers, body) for each message, and checks that the bus has stored it."""
     host, port = os.environ["BUS"].split(":")
-    login = {"verbose": False, "headers": True, "user": user, "pass": os.environ[user.upper().replace("-", "_") + "_PASSWORD"]}
+    login = {
+        "verbose": False,
+        "headers": True,
+        "user": user,
+        "pass": os.environ[user.upper().replace("-", "_") + "_PASSWORD"],
+    }
     with socket.create_connection((host, int(port)), timeout=120) as connection, connection.makefile("rwb") as file:
         file.write(f"CONNECT {json.dumps(login)}\r\nSUB _INBOX.{user}.bulk 1\r\n".encode())
         n = 0
@@ -43,14 +48,24 @@ def confirm(file, n):
 
 def legacy(month, customers):
     """Stores a complete month as release 0.5.0 does. Each customer has made 12,360 calls to each of five APIs."""
+
     def records():
         yield f"begin.{month}-01", {"mark": "begin", "day": f"{month}-01"}
         for i in range(int(customers)):
             calls = {f"customer-{i}@example.com\nBusiness": {"succeeded": 12345, "clientErrors": 12, "refused": 3}}
             for api in range(i % 596, i % 596 + 5):
-                yield (f"{uuid.uuid5(uuid.NAMESPACE_URL, str(api))}.{uuid.uuid5(uuid.NAMESPACE_OID, str(i))}",
-                       {"api": f"Orders {api}", "version": "1.0.0", "gateway": f"shop/orders-{api}", "position": 123456789, "calls": calls})
+                yield (
+                    f"{uuid.uuid5(uuid.NAMESPACE_URL, str(api))}.{uuid.uuid5(uuid.NAMESPACE_OID, str(i))}",
+                    {
+                        "api": f"Orders {api}",
+                        "version": "1.0.0",
+                        "gateway": f"shop/orders-{api}",
+                        "position": 123456789,
+                        "calls": calls,
+                    },
+                )
         yield f"end.{month}-28", {"mark": "end", "day": f"{month}-28"}
+
     publish("portal-svc", ((f"totals.month.{month}.{name}", {}, body) for name, body in records()))
 
 
@@ -62,20 +77,55 @@ def statistics(n):
 def days(application, n):
     """Stores a daily total with one call for each of the last n days."""
     dates = [time.strftime("%F", time.gmtime(time.time() - age * 86400)) for age in reversed(range(int(n)))]
-    publish("portal-svc", ((f"totals.api.{application}.{day}", {}, {"api": "api", "application": application, "day": day, "hours": {"00": {"ok": 1}}})
-                           for day in dates))
+    publish(
+        "portal-svc",
+        (
+            (
+                f"totals.api.{application}.{day}",
+                {},
+                {"api": "api", "application": application, "day": day, "hours": {"00": {"ok": 1}}},
+            )
+            for day in dates
+        ),
+    )
 
 
 def events(n, api="store", id_header="Nats-Msg-Id"):
     """Reports n calls, each in an event with the headers and fields of a real one."""
     now, pod = time.strftime("%FT%TZ", time.gmtime()), uuid.uuid4().hex[:16]
-    line = {"api": api, "version": "v1", "method": "GET", "path": "/orders/{id}", "operation": "getOrder", "keyType": "PRODUCTION",
-            "keyId": KEY, "plan": "Business", "application": "till", "applicationId": "100", "status": 200, "count": 1,
-            "latencyMs": {"sum": 5, "max": 5}, "backendLatencyMs": {"sum": 5}}
+    line = {
+        "api": api,
+        "version": "v1",
+        "method": "GET",
+        "path": "/orders/{id}",
+        "operation": "getOrder",
+        "keyType": "PRODUCTION",
+        "keyId": KEY,
+        "plan": "Business",
+        "application": "till",
+        "applicationId": "100",
+        "status": 200,
+        "count": 1,
+        "latencyMs": {"sum": 5, "max": 5},
+        "backendLatencyMs": {"sum": 5},
+    }
     body = {"gateway": f"{api}-5d78c9869d-abcde", "from": now, "to": now, "lost": 0, "usage": [line]}
-    headers = {"ce-type": "com.wso2.apim.usage", "ce-source": "/apim.wso2.com/gateway", "content-type": "application/json",
-               "ce-specversion": "1.0", "ce-time": now, "ce-subject": f"default/{api}", "ce-datacontenttype": "application/json"}
-    publish("gateway", ((f"evt.usage.default.{api}", headers | {id_header: f"{pod}-{i}", "ce-id": f"{pod}-{i}"}, body) for i in range(int(n))))
+    headers = {
+        "ce-type": "com.wso2.apim.usage",
+        "ce-source": "/apim.wso2.com/gateway",
+        "content-type": "application/json",
+        "ce-specversion": "1.0",
+        "ce-time": now,
+        "ce-subject": f"default/{api}",
+        "ce-datacontenttype": "application/json",
+    }
+    publish(
+        "gateway",
+        (
+            (f"evt.usage.default.{api}", headers | {id_header: f"{pod}-{i}", "ce-id": f"{pod}-{i}"}, body)
+            for i in range(int(n))
+        ),
+    )
 
 
 if __name__ == "__main__":

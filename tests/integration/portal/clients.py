@@ -1,4 +1,5 @@
 """What a developer takes from the reference reaches the backend: clients.py TEST. clients.sh runs it."""
+
 import email.parser
 import email.policy
 import http.server
@@ -16,14 +17,29 @@ from selenium.webdriver.common.keys import Keys
 WORK = pathlib.Path(os.environ["TMP"])
 GENERATOR = pathlib.Path("build/tools/generator/bin").absolute()
 PHOTO = bytes(range(256)).decode("latin-1")
-LANGUAGES = {"curl": ("sample.sh", ["sh"]), "Python": ("sample.py", [str(GENERATOR / "python")]),
-             "JavaScript": ("sample.mjs", ["node"]), "Go": ("sample.go", ["go", "run"])}
+LANGUAGES = {
+    "curl": ("sample.sh", ["sh"]),
+    "Python": ("sample.py", [str(GENERATOR / "python")]),
+    "JavaScript": ("sample.mjs", ["node"]),
+    "Go": ("sample.go", ["go", "run"]),
+}
 # The title of an operation: what the backend gets from its sample.
 REQUESTS = {
     "List trips": ["GET", "/trips", {"from": ["Kiel & Oslo"]}, "", ""],
-    "Create a booking": ["POST", "/bookings", {}, "application/json",
-                         {"passenger_name": "O'Neil \"true\" $HOME `id` \\ é", "seats": 2, "cabin": True, "note": None}],
-    "Add a photo": ["POST", "/bookings/b%207/photo", {}, "multipart/form-data", {"caption": [None, "@front"], "photo": ["FILE", PHOTO]}],
+    "Create a booking": [
+        "POST",
+        "/bookings",
+        {},
+        "application/json",
+        {"passenger_name": 'O\'Neil "true" $HOME `id` \\ é', "seats": 2, "cabin": True, "note": None},
+    ],
+    "Add a photo": [
+        "POST",
+        "/bookings/b%207/photo",
+        {},
+        "multipart/form-data",
+        {"caption": [None, "@front"], "photo": ["FILE", PHOTO]},
+    ],
     "Replace the photo": ["PUT", "/bookings/b%207/photo", {}, "application/octet-stream", PHOTO],
     "Send feedback": ["POST", "/feedback", {}, "application/x-www-form-urlencoded", {"text": ["fast & 100% calm"]}],
 }
@@ -42,9 +58,16 @@ received: list[list] = []
 
 def body_of(content_type: str, data: bytes) -> object:
     if content_type.startswith("multipart/"):
-        message = email.parser.BytesParser(policy=email.policy.HTTP).parsebytes(f"Content-Type: {content_type}\r\n\r\n".encode() + data)
-        return {part.get_param("name", header="content-disposition"): [part.get_filename(), part.get_payload(decode=True).decode("latin-1")]
-                for part in message.iter_parts()}
+        message = email.parser.BytesParser(policy=email.policy.HTTP).parsebytes(
+            f"Content-Type: {content_type}\r\n\r\n".encode() + data
+        )
+        return {
+            part.get_param("name", header="content-disposition"): [
+                part.get_filename(),
+                part.get_payload(decode=True).decode("latin-1"),
+            ]
+            for part in message.iter_parts()
+        }
     if "json" in content_type:
         return json.loads(data)
     return urllib.parse.parse_qs(data.decode()) if "urlencoded" in content_type else data.decode("latin-1")
@@ -69,7 +92,9 @@ class Backend(http.server.BaseHTTPRequestHandler):
 
 
 def execute(*command: str, token: str = "") -> str:
-    done = subprocess.run(command, cwd=WORK, env=os.environ | {"TOKEN": token}, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command, cwd=WORK, env=os.environ | {"TOKEN": token}, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done
     return done.stdout
 
@@ -85,7 +110,9 @@ def subscribe(person: Person, application: str) -> None:
 
 def samples(person: Person) -> None:
     subscribe(person, "Samples")
-    token = execute("sh", "-c", person.copy("dialog//section[@aria-label='Command']") + ' >/dev/null; printf %s "$TOKEN"')
+    token = execute(
+        "sh", "-c", person.copy("dialog//section[@aria-label='Command']") + ' >/dev/null; printf %s "$TOKEN"'
+    )
     received.clear()
     person.open("List trips")
     person.click("Insert a short-lived", "label")
@@ -125,7 +152,12 @@ def console(person: Person) -> None:
     person.write("input[type=number]", "405")
     person.click("Send", "dialog//button")
     person.see("405 The backend answered")
-    assert received[-1][2] == {"from": ["Kiel & Oslo"], "deck": ["upper", "car"], "night": ["false"], "status": ["405"]}, received
+    assert received[-1][2] == {
+        "from": ["Kiel & Oslo"],
+        "deck": ["upper", "car"],
+        "night": ["false"],
+        "status": ["405"],
+    }, received
     person.write(".console input", "x")
     person.click("Send", "dialog//button")
     person.see("401 The gateway answered")
@@ -136,14 +168,23 @@ def generated(person: Person) -> None:
     """The address, the token's URL and its scopes all come from the downloaded document."""
     subscribe(person, "Generated")
     text = curl(person.see("OpenAPI document", "a").get_attribute("href"))
-    assert "crew" not in text + person.text() and "ferry.example/v2" not in text and "id.ferry.example" not in text, text
+    assert "crew" not in text + person.text() and "ferry.example/v2" not in text and "id.ferry.example" not in text, (
+        text
+    )
     (WORK / "ferry.json").write_text(text, encoding="utf-8")
     execute(str(GENERATOR / "openapi-python-client"), "generate", "--path", "ferry.json", "--meta", "none")
     document = json.loads(text)
     ((scheme, scopes),) = document["paths"]["/bookings"]["post"].get("security", document["security"])[0].items()
     url = document["components"]["securitySchemes"][scheme]["flows"]["clientCredentials"]["tokenUrl"]
-    token = json.loads(curl(url, "-u", f"{person.value_of('Client ID')}:{person.value_of('Client secret')}",
-                            "-d", f"grant_type=client_credentials&scope={'+'.join(scopes)}"))["access_token"]
+    token = json.loads(
+        curl(
+            url,
+            "-u",
+            f"{person.value_of('Client ID')}:{person.value_of('Client secret')}",
+            "-d",
+            f"grant_type=client_credentials&scope={'+'.join(scopes)}",
+        )
+    )["access_token"]
     assert execute(str(GENERATOR / "python"), "-c", GENERATED_CALL, document["servers"][0]["url"], token) == "200 200\n"
 
 

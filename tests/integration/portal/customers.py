@@ -1,4 +1,5 @@
 """A customer and a publisher at the portal's pages, in a real Chromium. customers.sh runs it."""
+
 import base64
 import csv
 import json
@@ -13,14 +14,29 @@ ACCESS = "section[@aria-label='Your access']"
 CUSTOMER = "cleo@example.org"
 REASON = "We open <b>ten</b> shops."
 OVERDUE = "Invoice <b>17</b> is overdue."
-CLAIMS_OF_0_2_0 = {"iss", "sub", "client_id", "consumerKey", "keytype", "application", "subscribedAPIs", "tierInfo", "aud", "iat", "exp", "jti"}
+CLAIMS_OF_0_2_0 = {
+    "iss",
+    "sub",
+    "client_id",
+    "consumerKey",
+    "keytype",
+    "application",
+    "subscribedAPIs",
+    "tierInfo",
+    "aud",
+    "iat",
+    "exp",
+    "jti",
+}
 
 
 def mail(person: Person, to: str, subject: str) -> str:
     """Waits for it, and returns its body."""
+
     def find(_: object) -> str | None:
         lines = pathlib.Path(os.environ["TMP"], "mails").read_text(encoding="utf-8").split("\n")[:-1]
         return next((m["body"] for m in map(json.loads, lines) if m["to"] == [to] and subject in m["subject"]), None)
+
     return str(person.wait(f"the mail {subject!r} to {to}", find))
 
 
@@ -34,9 +50,11 @@ def call(token: str) -> str:
 
 def order_until(person: Person, key: str, status: int) -> str:
     """Calls with the API key until it gets that status, and returns the response."""
+
     def order(_: object) -> str | None:
         response = curl("-i", "-X", "POST", os.environ["GATEWAY"] + "/store/v1/orders", "-H", f"api_key: {key}")
         return response if response.split()[1] == str(status) else None
+
     return str(person.wait(f"status {status}", order, 0.5))
 
 
@@ -49,8 +67,14 @@ def customer_registers(customer: Person) -> None:
     customer.see("Create an account", "main//a")
     customer.picture("customer-welcome")
     customer.click("Create an account", "main//a")
-    for name, value in {"username": "cleo", "password": "secret", "password-confirm": "secret", "email": CUSTOMER, "firstName": "Cleo",
-                        "lastName": "C" + Keys.ENTER}.items():
+    for name, value in {
+        "username": "cleo",
+        "password": "secret",
+        "password-confirm": "secret",
+        "email": CUSTOMER,
+        "firstName": "Cleo",
+        "lastName": "C" + Keys.ENTER,
+    }.items():
         customer.write(f"#kc-register-form input[name={name}]", value)
     customer.driver.get(link_in(mail(customer, CUSTOMER, "Verify email")))
     customer.see("cleo", "header//summary")
@@ -80,8 +104,12 @@ def customer_reaches_the_limit(customer: Person) -> str:
     customer.send("Special offers", "200 The gateway answered")
     customer.click("Send", "button")
     status = customer.see("429", CONSOLE + "//span[@class='status']")
-    customer.wait("the response is in view", lambda driver: driver.execute_script(
-        "const {top, bottom} = arguments[0].getBoundingClientRect(); return top > 0 && bottom < innerHeight", status))
+    customer.wait(
+        "the response is in view",
+        lambda driver: driver.execute_script(
+            "const {top, bottom} = arguments[0].getBoundingClientRect(); return top > 0 && bottom < innerHeight", status
+        ),
+    )
     customer.picture("customer-429")
     customer.close_dialogs()
     customer.click("429", "section[@aria-label='Response examples']//button")
@@ -186,10 +214,14 @@ def publisher_resumes(publisher: Person, key: str) -> None:
 
 
 def publisher_downloads_the_month(publisher: Person) -> None:
-    publisher.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": os.environ["TMP"]})
+    publisher.driver.execute_cdp_cmd(
+        "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": os.environ["TMP"]}
+    )
     publisher.click("Customers", "a")
     publisher.click("Download CSV", "a")
-    text = publisher.wait("the file", lambda _: "".join(f.read_text() for f in pathlib.Path(os.environ["TMP"]).glob("usage-*.csv")))
+    text = publisher.wait(
+        "the file", lambda _: "".join(f.read_text() for f in pathlib.Path(os.environ["TMP"]).glob("usage-*.csv"))
+    )
     rows = {row["plan"]: row for row in csv.DictReader(text.splitlines()) if row["email"] == CUSTOMER}
     assert set(rows) == {"free", "business"} and rows["free"]["succeeded"] == "2", text
 
@@ -223,7 +255,11 @@ def main() -> None:
         publisher_downloads_the_month(publisher)
         publisher_deprecates(publisher)
         for person in (customer, publisher):
-            errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
+            errors = [
+                entry
+                for entry in person.driver.get_log("browser")
+                if entry["level"] == "SEVERE" and entry["source"] != "network"
+            ]
             assert not errors, errors
     finally:
         customer.driver.quit()

@@ -1,4 +1,5 @@
 """What people do at the portal's pages, in a real Chromium: devportal.py TEST. test_devportal.sh runs it."""
+
 import hashlib
 import json
 import os
@@ -31,13 +32,27 @@ class Person:
     def __init__(self) -> None:
         options = webdriver.ChromeOptions()
         options.accept_insecure_certs = True
-        for argument in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--window-size=1200,900",
-                         "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-                         f"--user-data-dir={tempfile.mkdtemp(dir=os.environ['TMP'])}"):
+        for argument in (
+            "--headless=new",
+            "--no-sandbox",
+            "--disable-gpu",
+            "--disable-dev-shm-usage",
+            "--window-size=1200,900",
+            "--disable-quic",
+            "--no-first-run",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+            f"--user-data-dir={tempfile.mkdtemp(dir=os.environ['TMP'])}",
+        ):
             options.add_argument(argument)
-        options.add_argument(f"--host-resolver-rules=MAP wso2apim {os.environ.get('NODE', '127.0.0.1')}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+        options.add_argument(
+            f"--host-resolver-rules=MAP wso2apim {os.environ.get('NODE', '127.0.0.1')}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
+        )
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-        self.driver = webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options)
+        self.driver = webdriver.Chrome(
+            service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options
+        )
         self.driver.set_script_timeout(2 * PATIENCE_S)
         self.clicks = 0
 
@@ -46,22 +61,32 @@ class Person:
 
     def see(self, text: str, kind: str = "*") -> WebElement:
         """The innermost visible element of this kind that has the text."""
+
         def find(driver: webdriver.Chrome) -> WebElement | None:
-            found = [e for e in driver.find_elements(By.XPATH, f"//body//{kind}[contains(normalize-space(.), \"{text}\")]") if e.is_displayed()]
+            found = [
+                e
+                for e in driver.find_elements(By.XPATH, f'//body//{kind}[contains(normalize-space(.), "{text}")]')
+                if e.is_displayed()
+            ]
             return found[-1] if found else None
+
         return self.wait(repr(text), find)
 
     def wait(self, what: str, condition: Callable, pause_s: float = 0.1):
         try:
             return WebDriverWait(self.driver, PATIENCE_S, pause_s, [StaleElementReferenceException]).until(condition)
         except TimeoutException:
-            raise AssertionError(f"never: {what}; the page has:\n{self.text()}\n{self.driver.get_log('browser')}") from None
+            raise AssertionError(
+                f"never: {what}; the page has:\n{self.text()}\n{self.driver.get_log('browser')}"
+            ) from None
 
     def see_in_usage(self, text: str) -> None:
         """Calls are counted a few seconds later."""
+
         def is_counted(driver: webdriver.Chrome) -> bool:
             driver.refresh()
             return text in self.see("Usage", "section[not(contains(., 'Loading'))]").text
+
         self.wait(repr(text), is_counted, 1)
 
     def confirm(self) -> str:
@@ -77,7 +102,9 @@ class Person:
 
     def copy(self, within: str) -> str:
         """Presses the Copy button in that element, and returns the text. The page abbreviates keys, so only the button has all of it."""
-        self.driver.execute_script("window.copied = null; navigator.clipboard.writeText = async text => { window.copied = text }")
+        self.driver.execute_script(
+            "window.copied = null; navigator.clipboard.writeText = async text => { window.copied = text }"
+        )
         self.see("Cop", f"{within}//button").send_keys(Keys.ENTER)
         return str(self.wait("the copied text", lambda driver: driver.execute_script("return window.copied")))
 
@@ -91,7 +118,9 @@ class Person:
             new = dialog.find_element(By.XPATH, ".//option[.='A new one']")
             if not new.is_selected():
                 new.click()
-            self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, new_application)
+            self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(
+                Keys.CONTROL, "a", Keys.NULL, new_application
+            )
         self.click("Get a key", "dialog[@aria-label='Get a key']//button")
 
     def get_key(self, new_application: str = "") -> None:
@@ -140,12 +169,16 @@ class Person:
     def click(self, text: str, kind: str) -> None:
         self.wait_for_last_action()
         element = self.see(text, kind)
-        self.driver.execute_script("arguments[0].scrollIntoView({block: 'nearest'})", element)  # WebDriver leaves it below the header
+        self.driver.execute_script(
+            "arguments[0].scrollIntoView({block: 'nearest'})", element
+        )  # WebDriver leaves it below the header
         element.click()
         self.clicks += 1
 
     def write(self, css: str, text: str) -> None:
-        WebDriverWait(self.driver, PATIENCE_S, 0.05).until(lambda driver: driver.find_elements(By.CSS_SELECTOR, css), css)[0].send_keys(text)
+        WebDriverWait(self.driver, PATIENCE_S, 0.05).until(
+            lambda driver: driver.find_elements(By.CSS_SELECTOR, css), css
+        )[0].send_keys(text)
 
     def sign_in(self) -> None:
         self.see("Password", "label")
@@ -156,16 +189,24 @@ class Person:
         """What axe finds: nobody may be shut out."""
         self.driver.execute_script(pathlib.Path("build/tools/axe/axe.min.js").read_text(encoding="utf-8"))
         for scheme in ("dark", "light"):
-            self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-            result = self.driver.execute_async_script("axe.run({rules: {'target-size': {enabled: true}}}).then(arguments[0])")
+            self.driver.execute_cdp_cmd(
+                "Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]}
+            )
+            result = self.driver.execute_async_script(
+                "axe.run({rules: {'target-size': {enabled: true}}}).then(arguments[0])"
+            )
             assert len(result["passes"]) > 10, result
-            assert not result["violations"], "\n".join(f"{name}, {scheme}: {v['help']}: {[node['html'][:200] for node in v['nodes']]}"
-                                                       for v in result["violations"])
+            assert not result["violations"], "\n".join(
+                f"{name}, {scheme}: {v['help']}: {[node['html'][:200] for node in v['nodes']]}"
+                for v in result["violations"]
+            )
 
     def picture(self, name: str) -> None:
         for width in (390, 1440):
             self.resize(width, 1000)
-            assert self.driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), f"{name} is wider than {width} pixels"
+            assert self.driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), (
+                f"{name} is wider than {width} pixels"
+            )
             self.check(name)
             if not self.driver.find_elements(By.TAG_NAME, "dialog"):
                 self.resize(width, self.driver.execute_script("return document.body.scrollHeight"))
@@ -173,17 +214,30 @@ class Person:
         self.driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
 
     def resize(self, width: int, height: int) -> None:
-        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+        self.driver.execute_cdp_cmd(
+            "Emulation.setDeviceMetricsOverride",
+            {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False},
+        )
 
 
 def curl(*arguments: str) -> str:
-    return subprocess.run(["curl", "-sk", "--max-time", str(PATIENCE_S), *arguments], capture_output=True, text=True, check=True).stdout
+    return subprocess.run(
+        ["curl", "-sk", "--max-time", str(PATIENCE_S), *arguments], capture_output=True, text=True, check=True
+    ).stdout
 
 
 def token_of(person: Person) -> str:
     """With the secret that the page has just shown."""
     secret = person.value_of("Client secret")
-    return json.loads(curl(f"{PORTAL}/oauth2/token", "-u", f"{person.value_of('Client ID')}:{secret}", "-d", "grant_type=client_credentials"))["access_token"]
+    return json.loads(
+        curl(
+            f"{PORTAL}/oauth2/token",
+            "-u",
+            f"{person.value_of('Client ID')}:{secret}",
+            "-d",
+            "grant_type=client_credentials",
+        )
+    )["access_token"]
 
 
 def is_accepted(token: str) -> bool:
@@ -284,8 +338,23 @@ def idle_key_extends_the_report(person: Person) -> None:
     application = person.driver.current_url.split("/")[-2]
 
     def backdate(secret: int) -> None:
-        patch = [{"op": "replace", "path": f"/spec/keys/0/secrets/{secret}/issued", "value": 946684800 + secret * 86400}]
-        subprocess.run(["kubectl", "patch", "-n", "wso2", "portalapplication", application, "--type=json", "-p", json.dumps(patch)], check=True)
+        patch = [
+            {"op": "replace", "path": f"/spec/keys/0/secrets/{secret}/issued", "value": 946684800 + secret * 86400}
+        ]
+        subprocess.run(
+            [
+                "kubectl",
+                "patch",
+                "-n",
+                "wso2",
+                "portalapplication",
+                application,
+                "--type=json",
+                "-p",
+                json.dumps(patch),
+            ],
+            check=True,
+        )
         person.wait("the key's date", lambda _: days_read(person) and f"{secret + 1} Jan 2000" in person.text())
 
     person.tab("Usage")
@@ -303,11 +372,20 @@ def frequent_error_hides_no_other(person: Person) -> None:
     """The page joins the errors of several APIs. Two of them have many 429s, and one has an earlier 500."""
     limited = [{"time": 100 - i, "status": 429, "fault": 900804, "calls": 1} for i in range(12)]
     failed = {"time": 1, "status": 500, "fault": 0, "calls": 1, "requestId": "id-of-the-500"}
-    report = {"days": 3, "series": [{"from": day * 86400, "ok": 0, "request": 8, "gateway": 0, "backend": 1} for day in range(3)],
-              "rows": [{"errors": {"request 429 900804": 12}, "recent": limited}, {"errors": {}, "recent": [*limited, failed]}]}
-    person.driver.execute_script("""
+    report = {
+        "days": 3,
+        "series": [{"from": day * 86400, "ok": 0, "request": 8, "gateway": 0, "backend": 1} for day in range(3)],
+        "rows": [
+            {"errors": {"request 429 900804": 12}, "recent": limited},
+            {"errors": {}, "recent": [*limited, failed]},
+        ],
+    }
+    person.driver.execute_script(
+        """
         import(new URL('usage.js', document.querySelector('script[type=module]').src)).then(({usageView}) =>
-            document.body.append(usageView({days: 7, first: Promise.resolve(arguments[0]), column: 'API', nameOf: () => '', details: () => null})))""", report)
+            document.body.append(usageView({days: 7, first: Promise.resolve(arguments[0]), column: 'API', nameOf: () => '', details: () => null})))""",
+        report,
+    )
     text = person.see("id-of-the-500", "table").text
     assert text.count("429, code 900804") == 2 and text.count("11 earlier") == 2, text
 
@@ -439,7 +517,9 @@ def publisher(person: Person) -> None:
     person.picture("manage")
     person.click("Deprecate", "button")
     person.see("End date", "dialog")
-    person.driver.execute_script("document.querySelector('input[type=date]').value = '2099-01-01'")  # typing depends on the locale
+    person.driver.execute_script(
+        "document.querySelector('input[type=date]').value = '2099-01-01'"
+    )  # typing depends on the locale
     assert "Scanner (admin)" in person.confirm()
     person.see("Deprecated, ends 1 Jan 2099")
     shelves = os.environ["GATEWAY"] + "/stock/shelves"
@@ -472,15 +552,22 @@ def leaked_key(person: Person, api: str, key: str) -> None:
 def user_create(user: str) -> None:
     """Creates the record that a sign-in leaves."""
     name = "portal-user-" + hashlib.sha256(user.encode()).hexdigest()[:32]
-    binding = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"user": user, "email": f"{user}@example.com"},
-               "metadata": {"namespace": "wso2", "name": name, "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"}}}
+    binding = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "data": {"user": user, "email": f"{user}@example.com"},
+        "metadata": {"namespace": "wso2", "name": name, "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"}},
+    }
     subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(binding), text=True, check=True)
 
 
 def transfer(person: Person) -> None:
     """Begins on the page of an application."""
+
     def begin(owner: str) -> None:
-        person.see("New owner", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, owner, Keys.ENTER)
+        person.see("New owner", "label").find_element(By.TAG_NAME, "input").send_keys(
+            Keys.CONTROL, "a", Keys.NULL, owner, Keys.ENTER
+        )
 
     def save_contact(address: str) -> None:
         person.write("input[type=email]", address + Keys.ENTER)
@@ -509,8 +596,14 @@ def transfer(person: Person) -> None:
 
 def assert_no_errors(person: Person) -> None:
     """Also a request or script that the content policy blocked."""
-    errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and "/auth/me" not in entry["message"]
-              and "/apis/unknown" not in entry["message"] and "status of 409" not in entry["message"]]
+    errors = [
+        entry
+        for entry in person.driver.get_log("browser")
+        if entry["level"] == "SEVERE"
+        and "/auth/me" not in entry["message"]
+        and "/apis/unknown" not in entry["message"]
+        and "status of 409" not in entry["message"]
+    ]
     assert not errors, errors
 
 

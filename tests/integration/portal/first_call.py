@@ -1,4 +1,5 @@
 """A new customer gets a credential, copies one command, and runs it in a shell. first_call.sh runs it."""
+
 import http.server
 import json
 import os
@@ -16,9 +17,15 @@ from selenium.webdriver.common.keys import Keys
 SAMPLE = "section[@aria-label='Request sample']"
 APPLICATION = "Web <b>shop</b>"
 LABEL = b"%PDF-1.7\n" + bytes(range(256))
-SHIPMENT = {"id": "shp_8Kq2", "status": "booked", "service": "express", "tracking_number": "00340434161094042557",
-            "sequence": 2**53 + 1,
-            "price": {"amount": 890, "currency": "eur"}, "recipient": {"company": "Harbour Books", "postcode": "20457", "country": "DE"}}
+SHIPMENT = {
+    "id": "shp_8Kq2",
+    "status": "booked",
+    "service": "express",
+    "tracking_number": "00340434161094042557",
+    "sequence": 2**53 + 1,
+    "price": {"amount": 890, "currency": "eur"},
+    "recipient": {"company": "Harbour Books", "postcode": "20457", "country": "DE"},
+}
 bodies: list[bytes] = []
 
 
@@ -39,7 +46,13 @@ def shell_run(text: str) -> subprocess.CompletedProcess[str]:
     home = pathlib.Path(os.environ["TMP"], "terminal")
     home.mkdir(exist_ok=True)
     (home / ".curlrc").write_text('write-out = "%{stderr}status=%{http_code}\\n"\n')
-    return subprocess.run(["sh", "-c", text], env={"PATH": os.environ["PATH"], "HOME": str(home)}, capture_output=True, text=True, check=True)
+    return subprocess.run(
+        ["sh", "-c", text],
+        env={"PATH": os.environ["PATH"], "HOME": str(home)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
 
 
 def terminal(text: str) -> tuple[int, str]:
@@ -65,7 +78,9 @@ def api_key_works_at_once(person: Person, v1: str) -> str:
     command = person.copy("dialog//section[@aria-label='Command']")
     assert_succeeds(command)
     assert person.copy("dialog//dl") in command
-    selected = person.driver.execute_script("getSelection().selectAllChildren(document.querySelector('dialog pre')); return String(getSelection())")
+    selected = person.driver.execute_script(
+        "getSelection().selectAllChildren(document.querySelector('dialog pre')); return String(getSelection())"
+    )
     assert selected.strip() == command, selected
     person.picture("new-key")
     person.click("Try it in the browser", "a")
@@ -140,7 +155,9 @@ def console_keeps_edits_and_offers_files(person: Person) -> None:
     person.driver.switch_to.active_element.send_keys(Keys.TAB)
     person.driver.switch_to.active_element.send_keys(Keys.ENTER)
     person.write(".console textarea", Keys.CONTROL + "a" + Keys.NULL + '{"edited": true}')
-    person.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": os.environ["TMP"]})
+    person.driver.execute_cdp_cmd(
+        "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": os.environ["TMP"]}
+    )
     person.send("Download a label", "label.pdf")
     person.click("Download", CONSOLE + "//a")
     file = pathlib.Path(os.environ["TMP"], "label.pdf")
@@ -181,10 +198,23 @@ def usage_of_a_month_store(api: str, application: str) -> None:
         date = time.gmtime(time.time() - age * 86400)
         day, ok = time.strftime("%F", date), (9000 - 130 * age + age * 7919 % 1700) // (3 if date.tm_wday > 4 else 1)
         calls = {"ok": ok, "request": ok // 40, "backend": 900 if age == 11 else 0}
-        return f"totals.{api}.{application}.{day}", {}, {
-            "api": api, "application": application, "day": day, "hours": {"12": calls},
-            "operations": {"POST /shipments": sum(calls.values()) - ok // 2, "GET /shipments/{id}/events": ok // 2},
-            "errors": {name: n for name, n in (("request 404 0", calls["request"]), ("backend 500 101504", calls["backend"])) if n}}
+        return (
+            f"totals.{api}.{application}.{day}",
+            {},
+            {
+                "api": api,
+                "application": application,
+                "day": day,
+                "hours": {"12": calls},
+                "operations": {"POST /shipments": sum(calls.values()) - ok // 2, "GET /shipments/{id}/events": ok // 2},
+                "errors": {
+                    name: n
+                    for name, n in (("request 404 0", calls["request"]), ("backend 500 101504", calls["backend"]))
+                    if n
+                },
+            },
+        )
+
     publish("portal-svc", map(total, range(29, 0, -1)))
 
 
@@ -197,7 +227,9 @@ def month_has_a_scale(person: Person, v1: str) -> None:
         person.click("30 days", "option")
         person.see("500, code 101504")
         assert [label.text for label in person.driver.find_elements(By.CSS_SELECTOR, ".scale span")][-1] == "0"
-        widths = person.driver.execute_script("return [...document.querySelectorAll('.bars .ok')].map(bar => bar.offsetWidth)")
+        widths = person.driver.execute_script(
+            "return [...document.querySelectorAll('.bars .ok')].map(bar => bar.offsetWidth)"
+        )
         assert len(widths) >= 29 and max(widths) <= 28, widths
         person.picture(name)
 
@@ -210,7 +242,10 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
     person.go("/devportal/applications")
     person.see("Name", "label").find_element(By.TAG_NAME, "input").send_keys("Another", Keys.ENTER)
     person.see("Another", "h1")
-    for words, found, heading in (("track", "Track a shipment", "Track a shipment"), ("authentication", "How to get and send", "Authentication")):
+    for words, found, heading in (
+        ("track", "Track a shipment", "Track a shipment"),
+        ("authentication", "How to get and send", "Authentication"),
+    ):
         person.go("/devportal/applications")
         person.click("Search", "button")
         person.write("dialog input", words)
@@ -226,7 +261,9 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
     for options in ([], ["Another", "Free", APPLICATION]):
         for option in options:
             person.click(option, "dialog//option")
-        chosen = person.driver.execute_script("return [...document.querySelectorAll('dialog select')].map(select => select.selectedOptions[0].text)")
+        chosen = person.driver.execute_script(
+            "return [...document.querySelectorAll('dialog select')].map(select => select.selectedOptions[0].text)"
+        )
         assert chosen[0] == APPLICATION and chosen[-1].startswith("Business"), chosen
     person.submit_key_form()
     command = person.copy("dialog//section[@aria-label='Command']")
@@ -238,10 +275,15 @@ def new_version_is_found_and_preselects(person: Person, v1: str, v2: str) -> str
 def route_takes_a_free_path(person: Person, v2: str) -> None:
     """Adds routes to the portal's entry for the second version. The calls go to an operation that its gateway has."""
     route = {"route": True, "security": ["apiKey"], "apiKey": {"name": "x-api-key", "in": "header"}}
-    patch = [{"op": "add", "path": "/spec/operations/-", "value": route | {"method": method, "path": path}}
-             for path in ("/*", "/shipments/admin/*") for method in ("POST", "GET")]
-    subprocess.run(["kubectl", "patch", "-n", "default", "portalapi", "online-store.2", "--type=json", "-p",
-                    json.dumps(patch)], check=True)
+    patch = [
+        {"op": "add", "path": "/spec/operations/-", "value": route | {"method": method, "path": path}}
+        for path in ("/*", "/shipments/admin/*")
+        for method in ("POST", "GET")
+    ]
+    subprocess.run(
+        ["kubectl", "patch", "-n", "default", "portalapi", "online-store.2", "--type=json", "-p", json.dumps(patch)],
+        check=True,
+    )
     person.wait("the routes", lambda _: "/shipments/admin/*" in curl(f"{PORTAL}/api/portal/v1/apis/{v2}"))
     person.go(f"/devportal/apis/{v2}")
     person.see("/parcels/v2/shipments/admin/*", "table")
@@ -265,6 +307,7 @@ def route_takes_a_free_path(person: Person, v2: str) -> None:
 
 def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
     """Begins on a page of the API. The command calls it with an API key."""
+
     def transfer(owner: str) -> str:
         person.go(f"{application}/settings")
         person.see("New owner", "label").find_element(By.TAG_NAME, "input").send_keys(owner, Keys.ENTER)
@@ -275,7 +318,9 @@ def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
     def becomes(status: int) -> None:
         person.wait(f"status {status}", lambda _: terminal(command)[0] == status, 0.5)
 
-    application = person.see(APPLICATION, "section[@aria-label='Your access']//a").get_attribute("href").removeprefix(PORTAL)
+    application = (
+        person.see(APPLICATION, "section[@aria-label='Your access']//a").get_attribute("href").removeprefix(PORTAL)
+    )
     user_create("leaver")
     assert "Its keys stay valid" in transfer("leaver")
     person.click("Customers", "nav/a")
@@ -288,13 +333,44 @@ def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
 
 
 def catalogue_shows_200_apis(person: Person) -> None:
-    subjects = ("Invoices", "Customs declarations", "Pickup points", "Returns", "Address check", "Fleet", "Tariffs", "Warehouse stock")
-    items = [{"apiVersion": "wso2.com/v1alpha1", "kind": "PortalAPI", "metadata": {"namespace": "default", "name": f"api-{i}"}, "spec": {
-        "title": f"{subjects[i % 8]} {i}", "version": "v1", "context": f"/{i}", "api": f"api-{i}", "category": ("Finance", "Logistics", "Retail")[i % 3],
-        "description": f"Read and change the {subjects[i % 8].lower()} of your account. " * (i % 4), "operations": [{"method": "GET", "path": "/"}]}}
-        for i in range(198)]
-    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}), text=True, check=True)
-    person.wait("all APIs", lambda driver: person.go("/devportal/") or person.see(" API", "div[@role='status']").text == "200 APIs", 1)
+    subjects = (
+        "Invoices",
+        "Customs declarations",
+        "Pickup points",
+        "Returns",
+        "Address check",
+        "Fleet",
+        "Tariffs",
+        "Warehouse stock",
+    )
+    items = [
+        {
+            "apiVersion": "wso2.com/v1alpha1",
+            "kind": "PortalAPI",
+            "metadata": {"namespace": "default", "name": f"api-{i}"},
+            "spec": {
+                "title": f"{subjects[i % 8]} {i}",
+                "version": "v1",
+                "context": f"/{i}",
+                "api": f"api-{i}",
+                "category": ("Finance", "Logistics", "Retail")[i % 3],
+                "description": f"Read and change the {subjects[i % 8].lower()} of your account. " * (i % 4),
+                "operations": [{"method": "GET", "path": "/"}],
+            },
+        }
+        for i in range(198)
+    ]
+    subprocess.run(
+        ["kubectl", "create", "-f", "-"],
+        input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
+        text=True,
+        check=True,
+    )
+    person.wait(
+        "all APIs",
+        lambda driver: person.go("/devportal/") or person.see(" API", "div[@role='status']").text == "200 APIs",
+        1,
+    )
     for _ in range(3):
         person.click("Show more APIs", "button")
     person.wait("a card for each title", lambda driver: len(driver.find_elements(By.CSS_SELECTOR, ".apis > li")) == 199)

@@ -1,4 +1,5 @@
 """An application moves from v1 to v2, in a real Chromium. A real gateway must do what each dialog has said. keys.sh runs it."""
+
 import os
 import subprocess
 
@@ -7,8 +8,20 @@ from devportal import PATIENCE_S, Person, curl, run
 
 def expect(person: Person, key: str, *statuses: int) -> None:
     """Waits until the key gets these statuses from v1 and v2."""
+
     def status(version: str) -> int:
-        return int(curl("-o", os.devnull, "-w", "%{http_code}", f"{os.environ['GATEWAY']}/{version}/products", "-H", f"api_key: {key}"))
+        return int(
+            curl(
+                "-o",
+                os.devnull,
+                "-w",
+                "%{http_code}",
+                f"{os.environ['GATEWAY']}/{version}/products",
+                "-H",
+                f"api_key: {key}",
+            )
+        )
+
     person.wait(f"the statuses {statuses}", lambda _: (status("v1"), status("v2")) == statuses, 0.5)
 
 
@@ -44,8 +57,16 @@ def begin_to_leave_v1(person: Person) -> None:
 def pin_image(stage_version: int) -> None:
     patch = f'{{"spec": {{"image": "registry.example/store:{stage_version}", "imageStageVersion": {stage_version}}}}}'
     subprocess.run(["kubectl", "patch", "api", "online-store", "--type=merge", "-p", patch], check=True)
-    subprocess.run(["kubectl", "wait", "api/online-store", f"--timeout={PATIENCE_S}s",
-                    "--for=jsonpath={.status.portal.blocksSubscriptions}=" + str(stage_version >= 7).lower()], check=True)
+    subprocess.run(
+        [
+            "kubectl",
+            "wait",
+            "api/online-store",
+            f"--timeout={PATIENCE_S}s",
+            "--for=jsonpath={.status.portal.blocksSubscriptions}=" + str(stage_version >= 7).lower(),
+        ],
+        check=True,
+    )
 
 
 def move(person: Person, v1: str, v2: str) -> tuple[str, str]:
@@ -111,11 +132,20 @@ def block_and_delete(person: Person, v1: str, new: str) -> None:
 
 def undo_a_join(person: Person, v2: str) -> None:
     """An import joins v2 while that has no subscribers, so later subscriptions belong to the import."""
+
     def send(method: str, path: str, body: dict) -> dict:
-        return dict(person.driver.execute_async_script("""
+        return dict(
+            person.driver.execute_async_script(
+                """
             const [method, path, body, done] = arguments
             const headers = {'Content-Type': 'application/json', 'X-Requested-With': 'test'}
-            fetch(path, {method, headers, body: JSON.stringify(body)}).then(response => response.json()).then(done)""", method, path, body))
+            fetch(path, {method, headers, body: JSON.stringify(body)}).then(response => response.json()).then(done)""",
+                method,
+                path,
+                body,
+            )
+        )
+
     made = send("POST", "/api/am/publisher/v1/apis", {"name": "Draft", "version": "v1", "context": "/draft"})["id"]
     assert send("PUT", f"/api/portal/v1/apis/{made}/join", {"api": v2})["state"] == "joined"
     send("POST", f"/api/am/publisher/v1/apis/change-lifecycle?apiId={made}&action=Publish", {})
@@ -136,7 +166,9 @@ def story(person: Person) -> None:
     person.click("Sign in", "main//a")
     person.sign_in()
     person.see("admin", "header//summary")
-    listed = person.driver.execute_async_script("fetch('/api/portal/v1/apis').then(response => response.json()).then(arguments[0])")
+    listed = person.driver.execute_async_script(
+        "fetch('/api/portal/v1/apis').then(response => response.json()).then(arguments[0])"
+    )
     ids = {api["version"]: api["id"] for api in listed["apis"]}
     new, both = move(person, ids["v1"], ids["v2"])
     meet_an_old_image(person, ids["v1"], both)

@@ -1,4 +1,5 @@
 """A team and a publisher at the portal's pages, in a real Chromium. plans.sh runs it."""
+
 import hashlib
 import json
 import os
@@ -27,18 +28,25 @@ def fill(person: Person, label: str, text: str) -> None:
 
 
 def token_get(client: str) -> str:
-    return str(json.loads(curl(f"{PORTAL}/oauth2/token", "-u", client, "-d", "grant_type=client_credentials"))["access_token"])
+    return str(
+        json.loads(curl(f"{PORTAL}/oauth2/token", "-u", client, "-d", "grant_type=client_credentials"))["access_token"]
+    )
 
 
 def statuses(token: str, n: int) -> list[int]:
-    return [int(curl("-o", os.devnull, "-w", "%{http_code}", PRODUCTS, "-H", f"Authorization: Bearer {token}")) for _ in range(n)]
+    return [
+        int(curl("-o", os.devnull, "-w", "%{http_code}", PRODUCTS, "-H", f"Authorization: Bearer {token}"))
+        for _ in range(n)
+    ]
 
 
 def see_after_reload(person: Person, text: str) -> None:
     """Calls are counted a few seconds later."""
+
     def is_counted(_: object) -> bool:
         person.driver.refresh()
         return text in person.see("Quota left", "table[@aria-label='Subscriptions']").text
+
     person.wait(repr(text), is_counted, 1)
 
 
@@ -47,7 +55,13 @@ def visitor_compares_plans(person: Person) -> str:
     person.go("/devportal")
     person.click("Online-Store", "a")
     plans = person.see("starter", "section[@aria-label='Plans']").text
-    for text in ("5 calls or 9,000 cost units per 2 days", "<i>To try it</i>", "20,000 calls or 2 GB per 2 days", "5,000 calls per minute", "Needs approval"):
+    for text in (
+        "5 calls or 9,000 cost units per 2 days",
+        "<i>To try it</i>",
+        "20,000 calls or 2 GB per 2 days",
+        "5,000 calls per minute",
+        "Needs approval",
+    ):
         assert text in plans, plans
     return str(person.driver.current_url.rsplit("/", 1)[1])
 
@@ -80,7 +94,10 @@ def subscriber_reaches_the_limit(person: Person, api: str) -> str:
 
 def team_keeps_the_application(person: Person, api: str, client: str) -> None:
     application = person.driver.current_url.removeprefix(PORTAL)
-    subprocess.run(["kubectl", "delete", "configmap", "-n", "wso2", "portal-user-" + hashlib.sha256(b"bob").hexdigest()[:32]], check=True)
+    subprocess.run(
+        ["kubectl", "delete", "configmap", "-n", "wso2", "portal-user-" + hashlib.sha256(b"bob").hexdigest()[:32]],
+        check=True,
+    )
     sign_in(person, "dan", application)
     person.see("There is no application")
 
@@ -156,7 +173,9 @@ def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
     person.click("Deprecate", "button")
     date = person.see("End date", "dialog//label").find_element(By.TAG_NAME, "input")
     person.driver.execute_script("arguments[0].value = '2099-01-01'", date)  # typing depends on the locale
-    assert person.see("Write to 1 contact", "a").get_attribute("href").startswith("mailto:?bcc=shop%2Bapi%40example.com&")
+    assert (
+        person.see("Write to 1 contact", "a").get_attribute("href").startswith("mailto:?bcc=shop%2Bapi%40example.com&")
+    )
     person.picture("deprecate")
     assert f"Till (team sales) {CONTACT}" in " ".join(person.confirm().split())
     person.see("Online-Store v2", "dd")
@@ -173,6 +192,7 @@ def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
 
 def developer_keeps_the_chosen_application(person: Person, api: str) -> None:
     """The choice survives a reload, and can still be changed while the API is deprecated."""
+
     def choose(application: str) -> None:
         sign_in(person, "cat", f"/devportal/apis/{api}")
         person.open_key_form()
@@ -223,9 +243,27 @@ def other_teams_deploy() -> None:
     items = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": f"team-{i}"}} for i in range(12)]
     for i in range(58):
         title = ("Payroll", "Invoices and credit notes", "Stock", "Shipping")[i % 4]
-        spec = {"title": f"{title} {i}", "version": "v1", "context": f"/{i}", "api": f"api-{i}", "state": "PUBLISHED" if i % 7 else "DEPRECATED"}
-        items.append({"apiVersion": "wso2.com/v1alpha1", "kind": "PortalAPI", "metadata": {"namespace": f"team-{i % 12}", "name": f"api-{i}"}, "spec": spec})
-    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}), text=True, check=True)
+        spec = {
+            "title": f"{title} {i}",
+            "version": "v1",
+            "context": f"/{i}",
+            "api": f"api-{i}",
+            "state": "PUBLISHED" if i % 7 else "DEPRECATED",
+        }
+        items.append(
+            {
+                "apiVersion": "wso2.com/v1alpha1",
+                "kind": "PortalAPI",
+                "metadata": {"namespace": f"team-{i % 12}", "name": f"api-{i}"},
+                "spec": spec,
+            }
+        )
+    subprocess.run(
+        ["kubectl", "create", "-f", "-"],
+        input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
+        text=True,
+        check=True,
+    )
 
 
 def status_for_author() -> str:
@@ -262,13 +300,20 @@ def team_manages_only_its_apis(person: Person, client: str) -> None:
     person.tab("Settings")
     person.click("Block", "button")
     person.confirm()
-    person.wait("the override", lambda _: 'user "sam" has set the state of /store/v1/ to "BLOCKED"' in status_for_author(), 1)
+    person.wait(
+        "the override", lambda _: 'user "sam" has set the state of /store/v1/ to "BLOCKED"' in status_for_author(), 1
+    )
     assert "its state in the portal is BLOCKED" in status_for_author()
 
 
 def developer_tells_staging_from_production(person: Person) -> None:
     spec = {"title": "Stock 2", "version": "v1", "context": "/2", "api": "staged"}
-    staged = {"apiVersion": "wso2.com/v1alpha1", "kind": "PortalAPI", "metadata": {"namespace": "team-1", "name": "staged"}, "spec": spec}
+    staged = {
+        "apiVersion": "wso2.com/v1alpha1",
+        "kind": "PortalAPI",
+        "metadata": {"namespace": "team-1", "name": "staged"},
+        "spec": spec,
+    }
     subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(staged), text=True, check=True)
     sign_in(person, "cat", "/devportal/")
     person.see("v1 (team-1)", "a")
@@ -291,7 +336,11 @@ def main() -> None:
         publisher_joins_an_import_and_undoes_it(person)
         team_manages_only_its_apis(person, client)
         developer_tells_staging_from_production(person)
-        errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
+        errors = [
+            entry
+            for entry in person.driver.get_log("browser")
+            if entry["level"] == "SEVERE" and entry["source"] != "network"
+        ]
         assert not errors, errors
     finally:
         person.driver.quit()

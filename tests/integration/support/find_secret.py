@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """find_secret.py SECRET FOLDER: prints the files below FOLDER that contain SECRET, even inside layers of base64, hex and gzip."""
+
 import base64
 import re
 import sys
@@ -16,7 +17,7 @@ def decodings(data: bytes, shortest: int) -> set[bytes]:
         found |= {decode(run[skip:]) for skip in range(4)}
     for match in re.finditer(b"\x1f\x8b\x08", data):
         try:
-            found.add(zlib.decompressobj(wbits=31).decompress(data[match.start():]))
+            found.add(zlib.decompressobj(wbits=31).decompress(data[match.start() :]))
         except zlib.error:
             continue
     return found

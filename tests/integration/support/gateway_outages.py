@@ -1,4 +1,5 @@
 """gateway_outages.py BUILD: checks the alerts and dashboards with the metrics of real gateways, one dedicated and one shared."""
+
 import http.client
 import sys
 import tempfile
@@ -47,7 +48,14 @@ def outages_check(world, start, api):
     failed = scrape(gateway)
 
     query_expect(new, failed, 1, f"round(100 * ({panel_query('Share of 5xx by API')}) > 0)", {api: 75}, repeats=False)
-    query_expect(called, failed, 1, f"count by (status) ({panel_query('Errors by operation, top 20')} > 0)", {"status=5xx": 1}, repeats=False)
+    query_expect(
+        called,
+        failed,
+        1,
+        f"count by (status) ({panel_query('Errors by operation, top 20')} > 0)",
+        {"status=5xx": 1},
+        repeats=False,
+    )
     print(f"ok - the dashboard shows the first burst of errors: {api}")
 
     alerts_expect(new, called, 30, [], GATEWAY_ALERTS)
@@ -56,7 +64,9 @@ def outages_check(world, start, api):
     query_expect(called, {TARGET: ""}, 1, panel_query("Pods"), {GATEWAY: 0})
     print(f"ok - a dead backend and a dead gateway have their alerts: {api}")
 
-    gateway = start(world, document(world, "orders"), {"securities": [jwt({"jwksUrl": f"http://127.0.0.1:{world.refused}/keys"})]})
+    gateway = start(
+        world, document(world, "orders"), {"securities": [jwt({"jwksUrl": f"http://127.0.0.1:{world.refused}/keys"})]}
+    )
     # A running gateway needs up to five of the ten minutes to notice.
     alerts_expect(new, scrape(gateway), 4, [f"ApiIssuerDown,{api}"], GATEWAY_ALERTS)
     print(f"ok - a dead issuer has its alert, even without calls: {api}")

@@ -4,6 +4,7 @@ PORT requires STARTTLS and the user "portal" with the password "s&cret". Without
 It refuses recipients that begin with "gone". While FOLDER/stall exists, it accepts a mail's text and does not reply.
 It takes 12 seconds for recipients that begin with "slow", and refuses the first mail for "limit" as Gmail does.
 """
+
 import asyncio
 import email
 import email.policy
@@ -35,8 +36,19 @@ class Handler:
             return "451 try again"
         message = email.message_from_bytes(envelope.content, policy=email.policy.strict)
         with (FOLDER / "mails").open("a") as mails:
-            print(json.dumps({"to": envelope.rcpt_tos, "ehlo": session.host_name, "headers": message.keys(), "subject": message["subject"], "type": message.get_content_type(),
-                              "body": message.get_body(("plain",)).get_content().replace("\r\n", "\n")}), file=mails)
+            print(
+                json.dumps(
+                    {
+                        "to": envelope.rcpt_tos,
+                        "ehlo": session.host_name,
+                        "headers": message.keys(),
+                        "subject": message["subject"],
+                        "type": message.get_content_type(),
+                        "body": message.get_body(("plain",)).get_content().replace("\r\n", "\n"),
+                    }
+                ),
+                file=mails,
+            )
         if envelope.rcpt_tos[0].startswith("slow"):
             await asyncio.sleep(12)
         return "250 OK"
@@ -51,8 +63,15 @@ async def main():
     if sys.argv[3:]:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*sys.argv[3:])
-        options = {"tls_context": context, "require_starttls": True, "auth_required": True, "authenticator": authenticate}
-    server = await asyncio.get_running_loop().create_server(lambda: SMTP(Handler(), hostname="localhost", **options), "127.0.0.1", int(sys.argv[1]))
+        options = {
+            "tls_context": context,
+            "require_starttls": True,
+            "auth_required": True,
+            "authenticator": authenticate,
+        }
+    server = await asyncio.get_running_loop().create_server(
+        lambda: SMTP(Handler(), hostname="localhost", **options), "127.0.0.1", int(sys.argv[1])
+    )
     (FOLDER / "mails").touch()
     await server.serve_forever()
 

@@ -17,7 +17,14 @@ import time
 import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-PEOPLE = {"ann": ["api-makers", "sales"], "bob": ["sales"], "cat": ["sales"], "dan": [], "sam": ["team-shop"], "admin": ["admins"]}
+PEOPLE = {
+    "ann": ["api-makers", "sales"],
+    "bob": ["sales"],
+    "cat": ["sales"],
+    "dan": [],
+    "sam": ["team-shop"],
+    "admin": ["admins"],
+}
 PORT, CERTIFICATE, KEY = int(sys.argv[1]), sys.argv[2], sys.argv[3]
 URL = f"https://127.0.0.1:{PORT}"
 codes = {}
@@ -54,14 +61,29 @@ class Provider(BaseHTTPRequestHandler):
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)
         if url.path == "/.well-known/openid-configuration":
-            self.reply(200, {"issuer": URL, "authorization_endpoint": URL + "/authorize", "token_endpoint": URL + "/token", "jwks_uri": URL + "/keys",
-                             "end_session_endpoint": URL + "/end", "scopes_supported": ["openid", "groups"]})
+            self.reply(
+                200,
+                {
+                    "issuer": URL,
+                    "authorization_endpoint": URL + "/authorize",
+                    "token_endpoint": URL + "/token",
+                    "jwks_uri": URL + "/keys",
+                    "end_session_endpoint": URL + "/end",
+                    "scopes_supported": ["openid", "groups"],
+                },
+            )
         elif url.path == "/keys":
             modulus = openssl("rsa", "-in", KEY, "-modulus", "-noout").decode().strip().partition("=")[2]
-            self.reply(200, {"keys": [{"kty": "RSA", "kid": "one", "use": "sig", "n": url64(bytes.fromhex(modulus)), "e": "AQAB"}]})
+            self.reply(
+                200,
+                {"keys": [{"kty": "RSA", "kid": "one", "use": "sig", "n": url64(bytes.fromhex(modulus)), "e": "AQAB"}]},
+            )
         elif url.path == "/authorize":
-            self.reply(200, f'<form method="post" action="{html.escape(URL + self.path)}"><input name="username"><input name="password"></form>',
-                       **{"Content-Type": "text/html"})
+            self.reply(
+                200,
+                f'<form method="post" action="{html.escape(URL + self.path)}"><input name="username"><input name="password"></form>',
+                **{"Content-Type": "text/html"},
+            )
         elif url.path == "/end":
             self.reply(200, "Signed out here, too")
         else:
@@ -78,21 +100,38 @@ class Provider(BaseHTTPRequestHandler):
     def sign_in(self, asked, form):
         if form["username"] not in PEOPLE or form["password"] != form["username"]:
             return self.reply(401, "Wrong password")
-        assert asked["response_type"] == "code" and asked["code_challenge_method"] == "S256" and "openid" in asked["scope"].split()
+        assert (
+            asked["response_type"] == "code"
+            and asked["code_challenge_method"] == "S256"
+            and "openid" in asked["scope"].split()
+        )
         code = secrets.token_urlsafe()
         codes[code] = asked, form["username"]
-        return self.reply(302, Location=asked["redirect_uri"] + "?" + urllib.parse.urlencode({"code": code, "state": asked["state"]}))
+        return self.reply(
+            302, Location=asked["redirect_uri"] + "?" + urllib.parse.urlencode({"code": code, "state": asked["state"]})
+        )
 
     def redeem(self, form):
         if self.headers["Authorization"] != "Basic " + base64.b64encode(b"portal:s%26cret").decode():
             return 401, {"error": "invalid_client"}
         asked, user = codes.pop(form["code"], (None, None))
-        if not asked or form["redirect_uri"] != asked["redirect_uri"] or \
-                url64(hashlib.sha256(form["code_verifier"].encode()).digest()) != asked["code_challenge"]:
+        if (
+            not asked
+            or form["redirect_uri"] != asked["redirect_uri"]
+            or url64(hashlib.sha256(form["code_verifier"].encode()).digest()) != asked["code_challenge"]
+        ):
             return 400, {"error": "invalid_grant"}
         now = int(time.time())
-        claims = {"iss": URL, "aud": ["portal"], "sub": "id of " + user, "preferred_username": user, "iat": now, "exp": now + 60, "nonce": asked["nonce"],
-                  "groups": PEOPLE[user] if "groups" in asked["scope"].split() else []}
+        claims = {
+            "iss": URL,
+            "aud": ["portal"],
+            "sub": "id of " + user,
+            "preferred_username": user,
+            "iat": now,
+            "exp": now + 60,
+            "nonce": asked["nonce"],
+            "groups": PEOPLE[user] if "groups" in asked["scope"].split() else [],
+        }
         if "--email" in sys.argv:
             claims |= {"email": f"{user}@example.com", "email_verified": user != "dan"}
         return 200, {"id_token": id_token(claims), "access_token": "opaque", "token_type": "Bearer"}

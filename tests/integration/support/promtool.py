@@ -4,6 +4,7 @@ promtool.py BEFORE AFTER MINUTES [ALERT...] fails unless exactly these alerts fi
 BEFORE and AFTER are folders with a scrape of each target. A file's name has the target's labels, as in job=a,pod=b,
 and an empty file is a failed scrape. An alert is written as ApiErrors,namespace=shop,gateway=store.
 """
+
 import json
 import re
 import subprocess
@@ -45,10 +46,17 @@ def series_make(before, after, minutes, repeats):
 
 def query_expect(before, after, minutes, query, expected, repeats=True):
     samples = [{"labels": f"{{{labels_quote(labels)}}}", "value": value} for labels, value in expected.items()]
-    test = {"interval": "1m", "input_series": list(series_make(before, after, minutes, repeats)),
-            "promql_expr_test": [{"expr": query, "eval_time": f"{CHANGE_MINUTE + minutes}m", "exp_samples": samples}]}
-    subprocess.run([TREE / "build/tools/promtool/bin/promtool", "test", "rules", "/dev/stdin"], check=True, text=True,
-                   input=json.dumps({"rule_files": [str(TREE / "deploy/monitoring/rules.yaml")], "tests": [test]}))
+    test = {
+        "interval": "1m",
+        "input_series": list(series_make(before, after, minutes, repeats)),
+        "promql_expr_test": [{"expr": query, "eval_time": f"{CHANGE_MINUTE + minutes}m", "exp_samples": samples}],
+    }
+    subprocess.run(
+        [TREE / "build/tools/promtool/bin/promtool", "test", "rules", "/dev/stdin"],
+        check=True,
+        text=True,
+        input=json.dumps({"rule_files": [str(TREE / "deploy/monitoring/rules.yaml")], "tests": [test]}),
+    )
 
 
 def alerts_expect(before, after, minutes, alerts, names=".*"):
@@ -57,8 +65,12 @@ def alerts_expect(before, after, minutes, alerts, names=".*"):
 
 
 def panel_query(title):
-    [query] = [panel["targets"][0]["expr"] for path in TREE.glob("deploy/monitoring/dashboards/*.json")
-               for panel in json.loads(path.read_text())["panels"] if panel["title"] == title]
+    [query] = [
+        panel["targets"][0]["expr"]
+        for path in TREE.glob("deploy/monitoring/dashboards/*.json")
+        for panel in json.loads(path.read_text())["panels"]
+        if panel["title"] == title
+    ]
     return re.sub(r"\$(namespace|gateway|member)", ".*", query.replace("$__rate_interval", "4m"))
 
 

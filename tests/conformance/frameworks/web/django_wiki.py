@@ -1,21 +1,39 @@
 """Django's admin site and an upload, as a WSGI application. As a program, this file creates the database."""
+
 import os
 
 import django
 from django.conf import settings
 
 settings.configure(
-    SECRET_KEY="only for tests", ALLOWED_HOSTS=["localhost"], ROOT_URLCONF=__name__, STATIC_URL="static/",
+    SECRET_KEY="only for tests",
+    ALLOWED_HOSTS=["localhost"],
+    ROOT_URLCONF=__name__,
+    STATIC_URL="static/",
     FORCE_SCRIPT_NAME=os.environ["PREFIX"] or None,
     DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "wiki.sqlite"}},
     INSTALLED_APPS=[f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions", "messages")],
-    MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware", "django.middleware.common.CommonMiddleware",
-                "django.middleware.csrf.CsrfViewMiddleware", "django.contrib.auth.middleware.AuthenticationMiddleware",
-                "django.contrib.messages.middleware.MessageMiddleware"],
-    TEMPLATES=[{"BACKEND": "django.template.backends.django.DjangoTemplates", "APP_DIRS": True, "OPTIONS": {
-        "context_processors": ["django.template.context_processors.request",
-                               "django.contrib.auth.context_processors.auth",
-                               "django.contrib.messages.context_processors.messages"]}}])
+    MIDDLEWARE=[
+        "django.contrib.sessions.middleware.SessionMiddleware",
+        "django.middleware.common.CommonMiddleware",
+        "django.middleware.csrf.CsrfViewMiddleware",
+        "django.contrib.auth.middleware.AuthenticationMiddleware",
+        "django.contrib.messages.middleware.MessageMiddleware",
+    ],
+    TEMPLATES=[
+        {
+            "BACKEND": "django.template.backends.django.DjangoTemplates",
+            "APP_DIRS": True,
+            "OPTIONS": {
+                "context_processors": [
+                    "django.template.context_processors.request",
+                    "django.contrib.auth.context_processors.auth",
+                    "django.contrib.messages.context_processors.messages",
+                ]
+            },
+        }
+    ],
+)
 django.setup()
 
 from django.contrib import admin

@@ -1,4 +1,5 @@
 """A FastAPI application with a login, an upload and a WebSocket."""
+
 from typing import Annotated
 
 from fastapi import Cookie, FastAPI, Form, HTTPException, Request, UploadFile, WebSocket

@@ -3,6 +3,7 @@
 visit.py shop ADDRESS URL KEY FOLDER    uses the shop. FOLDER is the copy that Vite serves, and gets an edit
 visit.py routes ADDRESS URL             prints the table of routes on an API's page in the portal
 """
+
 import pathlib
 import sys
 import tempfile
@@ -21,9 +22,20 @@ PATIENCE_S = 120
 def browser_start(host, address, profile):
     options = webdriver.ChromeOptions()
     options.accept_insecure_certs = True
-    for argument in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--disable-quic", "--no-first-run",
-                     "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-proxy-server",
-                     f"--host-resolver-rules=MAP {host} {address}, MAP * ~NOTFOUND", f"--user-data-dir={profile}"):
+    for argument in (
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--disable-quic",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--no-proxy-server",
+        f"--host-resolver-rules=MAP {host} {address}, MAP * ~NOTFOUND",
+        f"--user-data-dir={profile}",
+    ):
         options.add_argument(argument)
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     return webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options)
@@ -31,7 +43,9 @@ def browser_start(host, address, profile):
 
 def see(browser, text):
     try:
-        WebDriverWait(browser, PATIENCE_S, 0.1, [StaleElementReferenceException]).until(lambda _: browser.find_element(By.TAG_NAME, "main").text == text)
+        WebDriverWait(browser, PATIENCE_S, 0.1, [StaleElementReferenceException]).until(
+            lambda _: browser.find_element(By.TAG_NAME, "main").text == text
+        )
     except TimeoutException:
         raise AssertionError(f"never saw {text!r} in {browser.page_source}\n{browser.get_log('browser')}") from None
 
@@ -43,7 +57,9 @@ def shop(browser, url, key, folder):
     for _ in range(LOADS):
         browser.get(f"{url}/shop/products")
         see(browser, "apples, pears")
-        statuses += browser.execute_script("return performance.getEntriesByType('resource').map(entry => entry.responseStatus)")
+        statuses += browser.execute_script(
+            "return performance.getEntriesByType('resource').map(entry => entry.responseStatus)"
+        )
     assert set(statuses) == {200}, set(statuses)
     assert len(statuses) > 2 * BUILT_IN_LIMIT, len(statuses)
     print(f"# {LOADS} loads took {len(statuses)} calls")
@@ -63,14 +79,19 @@ def shop(browser, url, key, folder):
 
 def routes(browser, url):
     browser.get(url)
-    for row in WebDriverWait(browser, PATIENCE_S).until(lambda _: browser.find_elements(By.CSS_SELECTOR, "table[aria-label=Routes] tbody tr")):
+    for row in WebDriverWait(browser, PATIENCE_S).until(
+        lambda _: browser.find_elements(By.CSS_SELECTOR, "table[aria-label=Routes] tbody tr")
+    ):
         print(" | ".join(cell.text for cell in row.find_elements(By.TAG_NAME, "td")))
     assert not browser.find_elements(By.CSS_SELECTOR, "a[href*='/operations/']"), "a route is in the reference"
 
 
 def main():
     action, address, url, *arguments = sys.argv[1:]
-    with tempfile.TemporaryDirectory() as profile, browser_start(urllib.parse.urlsplit(url).hostname, address, profile) as browser:
+    with (
+        tempfile.TemporaryDirectory() as profile,
+        browser_start(urllib.parse.urlsplit(url).hostname, address, profile) as browser,
+    ):
         {"shop": shop, "routes": routes}[action](browser, url, *arguments)
 
 

@@ -3,6 +3,7 @@
 The log of a container is FOLDER/POD.CONTAINER, and the one before its restart has the suffix .previous.
 Each line begins with its timestamp. A followed log ends when its file is replaced.
 """
+
 import contextlib
 import pathlib
 import ssl

@@ -29,7 +29,12 @@ TWINS = {"11111111-1111-4111-8111-111111111111": "test", "22222222-2222-4222-822
 
 
 def page(items, **more):
-    return 200, {"count": len(items), "list": items, "pagination": {"offset": 0, "limit": 25, "total": len(items)}, **more}
+    return 200, {
+        "count": len(items),
+        "list": items,
+        "pagination": {"offset": 0, "limit": 25, "total": len(items)},
+        **more,
+    }
 
 
 def refuse(status, text):
@@ -61,12 +66,22 @@ class Portal(BaseHTTPRequestHandler):
             options.clear()
             options.update(self.query)
             for key, place in TWINS.items() if "twins" in self.query else ():
-                item = {"id": key, "name": "Train Travel API", "version": "1.1.0", "context": f"/{place}", "provider": "admin"}
+                item = {
+                    "id": key,
+                    "name": "Train Travel API",
+                    "version": "1.1.0",
+                    "context": f"/{place}",
+                    "provider": "admin",
+                }
                 apis[key] = {"item": item | {"lifeCycleStatus": "PUBLISHED"}, "archive": b"PK twin"}
             if "attribute" in self.query:
                 demanded.add(self.query["attribute"])
             for n in range(int(self.query.get("strangers", 0))):
-                subscriptions[f"sub-{n}"] = {"apiId": "Online-Store-v1.0.0", "applicationId": f"stranger-{n}", "status": "UNBLOCKED"}
+                subscriptions[f"sub-{n}"] = {
+                    "apiId": "Online-Store-v1.0.0",
+                    "applicationId": f"stranger-{n}",
+                    "status": "UNBLOCKED",
+                }
             for owner in self.query.get("sharers", "").split():
                 applications[owner] = {"applicationId": owner, "name": "shared", "owner": owner}
             return self.answer(200, b"")
@@ -200,7 +215,9 @@ class Portal(BaseHTTPRequestHandler):
             return refuse(404, "no such application")
         if path[2:] == ["generate-keys"]:
             clients["consumer"] = "consumer-secret"
-            application["keys"] = [{"keyType": "PRODUCTION", "consumerKey": "consumer", "consumerSecret": "consumer-secret"}]
+            application["keys"] = [
+                {"keyType": "PRODUCTION", "consumerKey": "consumer", "consumerSecret": "consumer-secret"}
+            ]
             return 200, application["keys"][0]
         if path[2:] == ["keys"]:
             return page(application["keys"])
@@ -211,14 +228,23 @@ class Portal(BaseHTTPRequestHandler):
 
     def offer(self, item):
         urls = {"https": f"https://gateway.example{item['context']}"}
-        return 200, {**item, "endpointURLs": [] if "idle" in options else [{"environmentName": "Default", "URLs": urls}]}
+        return 200, {
+            **item,
+            "endpointURLs": [] if "idle" in options else [{"environmentName": "Default", "URLs": urls}],
+        }
 
     def applications(self, method, sent):
         if method == "GET":
             return page([a for a in applications.values() if a["name"] == self.query.get("query", a["name"])])
         if missing := demanded - set(sent.get("attributes", {})):
             return refuse(400, f"attribute {missing.pop()} is required")
-        sent |= {"applicationId": f"app-{len(applications)}", "owner": "admin", "status": "APPROVED", "groups": [], "keys": []}
+        sent |= {
+            "applicationId": f"app-{len(applications)}",
+            "owner": "admin",
+            "status": "APPROVED",
+            "groups": [],
+            "keys": [],
+        }
         sent["subscriptionScopes"] = [{"key": "read"}, {"key": "write"}]
         applications[sent["applicationId"]] = sent
         return 201, sent
@@ -227,7 +253,9 @@ class Portal(BaseHTTPRequestHandler):
         if method == "GET":
             every = [s for s in subscriptions.values() if s["apiId"] == self.query["apiId"]]
             return page(every[: int(self.query.get("limit", 25))])
-        if any(s["apiId"] == sent["apiId"] and s["applicationId"] == sent["applicationId"] for s in subscriptions.values()):
+        if any(
+            s["apiId"] == sent["apiId"] and s["applicationId"] == sent["applicationId"] for s in subscriptions.values()
+        ):
             return refuse(409, "subscribed already")
         sent |= {"subscriptionId": f"sub-{len(subscriptions)}", "status": "UNBLOCKED"}
         subscriptions[sent["subscriptionId"]] = sent

@@ -152,7 +152,9 @@ def sample(rng, schemas, shared):
 
 
 def rules_for(part, name):
-    rules = [rule for pattern, rule in part.get("patternProperties", {}).items() if name.startswith(pattern[1:]) and rule]
+    rules = [
+        rule for pattern, rule in part.get("patternProperties", {}).items() if name.startswith(pattern[1:]) and rule
+    ]
     if name in part.get("properties", {}):
         return [*rules, part["properties"][name]]
     more = part.get("additionalProperties")
@@ -184,9 +186,7 @@ def diff_is_silent(toolkit, folder, old, new, is_request):
 def refused_value(rng, sender, receiver, is_request):
     """A list of one value that only the sender's schema accepts, or an empty one."""
     validator = Draft202012Validator if is_request else RESPONSE_READER
-    sends, takes = (
-        validator({"allOf": [s["root"]], "components": {"schemas": s}}) for s in (sender, receiver)
-    )
+    sends, takes = (validator({"allOf": [s["root"]], "components": {"schemas": s}}) for s in (sender, receiver))
     for _ in range(40):
         value = sample(rng, [sender["root"]], sender)
         if sends.is_valid(value) and not takes.is_valid(value):

@@ -84,7 +84,13 @@ def project(name, state):
     """As apictl packs it: one root folder, entries for folders too."""
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as z:
-        for path, text in (("", ""), ("Image/", ""), ("Meta-information/", ""), ("Meta-information/api.yaml", API), ("Meta-information/swagger.yaml", DOCUMENT)):
+        for path, text in (
+            ("", ""),
+            ("Image/", ""),
+            ("Meta-information/", ""),
+            ("Meta-information/api.yaml", API),
+            ("Meta-information/swagger.yaml", DOCUMENT),
+        ):
             z.writestr(f"{name}/{path}", text.replace("$name", name).replace("$state", state))
     return archive.getvalue()
 
@@ -97,7 +103,11 @@ def upload(archive):
 def encoded(target):
     path, _, query = target.partition("?")
     fields = [field.partition("=") for field in query.split("&") if field]
-    return urllib.parse.quote(path) + "?" * bool(query) + "&".join(f"{name}={urllib.parse.quote_plus(value)}" for name, _, value in fields)
+    return (
+        urllib.parse.quote(path)
+        + "?" * bool(query)
+        + "&".join(f"{name}={urllib.parse.quote_plus(value)}" for name, _, value in fields)
+    )
 
 
 def find(answer, path):
