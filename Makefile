@@ -208,7 +208,7 @@ docs: | build/tools/mkdocs ## the manual as a site with a search: open build/sit
 	$(Q)$(BUILD_SITE)
 
 # ---- rules that programs check ----
-ifneq ($(filter lint check%,$(MAKECMDGOALS)),)
+ifneq ($(filter lint format check%,$(MAKECMDGOALS)),)
 include hack/rules.mk
 endif
 
@@ -218,6 +218,7 @@ check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few min
 	$(Q)$(no_history) $(count)
 lint: $(RULE_LOGS) ## rules and linters alone
 	$(Q)$(no_history) $(count)
+format: ## format C, JavaScript, CSS and Python as make lint expects
 sanitize: ## unit and golden tests with AddressSanitizer and UndefinedBehaviorSanitizer
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined unit golden
 test: ## unit and golden tests, the simulation, real servers, a cluster (FULL="parts", RESUME=1: see HACKING.md)

@@ -25,7 +25,7 @@ export LINT_CACHE
 
 # $(call linter,FILES,RELATED FILES) ARGUMENT...: runs the linter after which the log is named. See hack/lint/linters.py.
 linter = hack/check.sh $@ hack/lint/run.py $(basename $(@F)) $(call listed,$1) $(call listed,$2,.related)
-LINTER_LOGS := $(patsubst %,$B/%.log,clang-tidy headers shellcheck clang-format eslint ruff mypy)
+LINTER_LOGS := $(patsubst %,$B/%.log,clang-tidy headers shellcheck clang-format eslint prettier ruff ruff-format mypy)
 RULE_LOGS   := $(LINTER_LOGS) $(patsubst %,$B/%.log,layers circles links pure messages reference)
 # Not in make check: the first run of go vet compiles Kaniko's libraries.
 SLOW_LOGS   := $B/go-vet.log $B/site.log
@@ -44,6 +44,18 @@ $B/shellcheck.log:
 	@$(call linter,$(SCRIPTS),$(call files,'*shellcheckrc'))
 $B/eslint.log: | build/tools/eslint
 	@$(call linter,$(call files,'*.js' '*.[cm]js'),hack/eslint.config.cjs) build/tools/eslint/node_modules/.bin/eslint --max-warnings 0 -c hack/eslint.config.cjs
+PRETTIER    := build/tools/eslint/node_modules/.bin/prettier --no-config --use-tabs --tab-width 4 --print-width 100 --single-quote
+PRETTIFIED  := $(call files,'*.js' '*.[cm]js' '*.css')
+RUFF_FORMAT := build/tools/linters/bin/ruff format --no-cache --line-length 120
+$B/prettier.log: | build/tools/eslint
+	@$(call linter,$(PRETTIFIED)) $(PRETTIER) --check
+$B/ruff-format.log: | build/tools/linters
+	@$(call linter,$(ADDED_PY)) $(RUFF_FORMAT) --check
+.PHONY: format
+format: | build/tools/eslint build/tools/linters
+	$(Q)xargs -r clang-format -i <$(call listed,$(SOURCES),.c)
+	$(Q)xargs -r $(PRETTIER) --log-level warn --write <$(call listed,$(PRETTIFIED),.js)
+	$(Q)xargs -r $(RUFF_FORMAT) <$(call listed,$(ADDED_PY),.py)
 $B/ruff.log: | build/tools/linters
 	@$(call linter,$(ADDED_PY)) build/tools/linters/bin/ruff check --no-cache --select E9,F,B
 # Runs in parallel cannot share mypy's own cache.
@@ -81,8 +93,8 @@ check-messages: $B/messages.log
 check-reference: $B/reference.log
 check-format: $B/clang-format.log
 check-tidy: $B/clang-tidy.log
-check-javascript: $B/eslint.log
-check-python: $B/ruff.log $B/mypy.log
+check-javascript: $B/eslint.log $B/prettier.log
+check-python: $B/ruff.log $B/ruff-format.log $B/mypy.log
 check-shell: $B/shellcheck.log
 check-sanitized: $B/sanitize.log
 check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell check-sanitized:

@@ -8,7 +8,7 @@
 #   generator  openapi-python-client and requests, for the portal's document and samples: from PyPI
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   jsonwebtoken  signs tokens as Node.js applications do: from npm
-#   eslint    checks JavaScript files: from npm
+#   eslint    ESLint and Prettier, which check and format JavaScript files: from npm
 #   mkdocs    builds the manual's site: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   helm3     the previous major version, for restores: from conda-forge
@@ -59,7 +59,7 @@ MARKDOWN_IT=15.0.3
 MARKDOWN_IT_SHA256=98a7453983ab0e268c17dbd5260bf7190ba46b4cca912327fc1c1a2578e4b56d
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
-ESLINT=(eslint@9.39.5 @eslint/js@9.39.5 globals@17.15.1) # the last major version for the Node.js of Debian 12
+ESLINT=(eslint@9.39.5 @eslint/js@9.39.5 globals@17.15.1 prettier@3.10.3) # the last major version of ESLint for the Node.js of Debian 12
 JSONWEBTOKEN=jsonwebtoken@9.0.3
 MKDOCS=(mkdocs==1.6.1 markdown==3.11.3)
 VALIDATOR=jsonschema==4.26.0

@@ -80,7 +80,9 @@ LINTERS: dict[str, Callable[[Request], Iterator[Check]]] = {
     "shellcheck": shellcheck,
     "clang-format": each_folder,
     "eslint": each_folder,
+    "prettier": each_folder,
     "ruff": each_folder,
+    "ruff-format": each_folder,
     "mypy": each_folder,  # scripts of different folders have the same names
     "go-vet": whole,
     "site": whole,

@@ -23,7 +23,8 @@ static void the_stage_has_the_field_and_a_released_image_is_refused(void **state
 	assert_non_null(strstr(served_stage(s), "\"countTogether\":true"));
 	served_spec(s, "{'image':'other:1','imageStageVersion':9}");
 	served_settle(s);
-	served_says(s, "Accepted", "False ImageTooOld: spec.countTogether of RateLimiting \"sign-ins\"");
+	served_says(s, "Accepted",
+		"False ImageTooOld: spec.countTogether of RateLimiting \"sign-ins\"");
 	limit_put(s, "advance", "false");
 	served_says(s, "Ready", "True");
 }
