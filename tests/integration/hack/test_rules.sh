@@ -96,11 +96,14 @@ test_shellcheck_runs_again_for_a_file_that_is_sourced_indirectly() {
 test_a_fault_in_javascript_is_found() {
 	repository javascript
 	mkdir build && ln -s "$TREE/build/tools" build/tools
-	echo 'document.title = "a";' >portal/site/pages/a.js
+	echo "document.title = 'a';" >portal/site/pages/a.js
 	make -s check-javascript
 	echo 'document.title = titel;' >portal/site/pages/b.js
 	fails make -s check-javascript >"$TMP/out"
 	grep no-undef "$TMP/out"
+	echo "document.title  =  'b';" >portal/site/pages/b.js
+	fails make -s check-javascript >"$TMP/out"
+	grep 'not ok - prettier/portal/site/pages' "$TMP/out"
 }
 
 test_a_reason_or_code_that_the_manual_lacks_is_found() {
