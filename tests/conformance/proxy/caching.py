@@ -7,7 +7,7 @@ import pytest
 from proxy.levels import PROTOCOLS, SAY, backends, is_cached, policy, signed
 from support.calls import call, head_of
 from support.pod import Pod
-from support.shared import DEDICATED_AND_MEMBER, SharedPod
+from support.shared import DEDICATED_AND_MEMBER, SharedPod, serve_either
 from support.world import wait
 
 STUB = {
@@ -64,6 +64,18 @@ def a_route_shares_the_response_to_a_cookie_only_if_it_is_public(world, _, is_me
     assert is_cached(gateway, LASTING)
     edit(routes=[SITE | {"headers": {"request": {"remove": ["Cookie"]}}}], **ON)
     assert is_shared(gateway, LASTING, "--http2")
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def an_operation_beside_its_route_shares_no_response_to_a_cookie(world, _, is_member):
+    document = STUB | {"x-apim-stub": False, "paths": {SAY.removeprefix("/shop"): {"get": {}}}}
+    api = {"backends": backends(world.backend), "routes": [SITE | {"undocumented": True}],
+           "operations": [{"match": "*", "open": True}]} | ON
+    gateway = serve_either(world, is_member, document, {"version": 10, "api": api})
+    for protocol in PROTOCOLS:
+        assert not is_shared(gateway, LASTING, protocol)
+    assert is_shared(gateway, LASTING + ",public", "--http2")
     return gateway
 
 
