@@ -350,7 +350,8 @@ static bool method_override_is_safe(struct decision *d)
 	const struct contract_api *api = d->route.api;
 	struct span value;
 
-	if (op->method != METHOD_POST || !op->route)
+	/* A documented part of a route allows no override, and must not run one as a POST. */
+	if (op->method != METHOD_POST || !(op->route || api->has_partial_document))
 		return true;
 	const size_t n = decision_header(d, "x-http-method-override", &value);
 
