@@ -9,6 +9,7 @@
 #include "compiler/openapi/template.h"
 #include "compiler/route/last_slash.h"
 #include "compiler/route/loss.h"
+#include "compiler/route/put.h"
 #include "compiler/route/wider.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/backend_path.h"
@@ -31,7 +32,8 @@ enum move {
 /* An operation as its backend routes it. */
 struct backend_route {
 	struct model *model;
-	struct model_operation *op; /* NULL if an overlay has removed it */
+	const struct model_path *callers_path; /* NULL if is_implied */
+	struct model_operation *op;	       /* NULL if an overlay has removed it */
 	unsigned int methods;
 	/* The methods that its path does not send here. A route's call with one of them must not
 	 * get here past its guards either. It is 0 for a document that no route complements. */
@@ -118,6 +120,7 @@ static struct backend_route *route_add(
 	struct backend_route *r = arena_alloc(s->a, sizeof(*r));
 
 	r->model = m;
+	r->callers_path = p;
 	r->op = op;
 	r->methods = op ? op->method : p->removed;
 	if (r->methods & METHOD_GET)
@@ -231,6 +234,7 @@ static void closed_routes_add(struct search *s, struct model *m)
 		op->contract.backend_path = path;
 		struct backend_route *r = route_add(s, m, &(struct model_path){ 0 }, op);
 
+		r->callers_path = NULL;
 		r->withheld = 0;
 		r->is_implied = true;
 		vec_add(s->a, &s->moved, r);
@@ -436,6 +440,18 @@ static bool pair_avoids_document(const struct guard_pair *pair)
 	       level_refuses(levels.responses, pair->settings->validate_responses);
 }
 
+/* Returns whether a narrower route takes all calls with which `own` would reach `other`. */
+static bool pair_is_intercepted(const struct backend_route *own, const struct backend_route *other)
+{
+	const char *target = other->path.template;
+	const size_t n = strlen(own->prefix);
+
+	if (route_has_backend_path(own) || strncasecmp(target, own->prefix, n) != 0 ||
+		target[n] != '/')
+		return false;
+	return !path_gets_calls(own->model, own->callers_path, target + n, own->op->method);
+}
+
 /* Works like pair_check if one of the two is an entry of spec.routes. */
 static bool listed_pair_check(
 	const struct search *s, const struct backend_route *own, const struct backend_route *other)
@@ -454,7 +470,8 @@ static bool listed_pair_check(
 		if (has_method && pair_avoids_document(&pair))
 			return true;
 		if (own->op->route && has_method &&
-			templates_overlap(own->path.template, other->path.template))
+			templates_overlap(own->path.template, other->path.template) &&
+			!pair_is_intercepted(own, other))
 			loss_warn(&pair, "whose path at the backend some of its calls reach");
 		return false;
 	}

@@ -61,3 +61,14 @@ const char *pattern_suggest_prefix(struct arena *a, const char *path)
 
 	return !strchr(prefix, '%') && contract_template_ok(prefix, &ignored) ? prefix : "/api/*";
 }
+
+const char *pattern_suggest_route(struct arena *a, const char *path)
+{
+	const char *prefix = pattern_suggest_prefix(a, path);
+	const char *stem = arena_dupn(a, prefix, strlen(prefix) - strlen("/*"));
+	const bool ends_with_separator = str_ends(stem, "_") || str_ends(stem, "-");
+
+	if (!ends_with_separator || strstr(path, arena_printf(a, "%s/", stem)))
+		return prefix;
+	return arena_printf(a, "\"%s{id}/*\"", stem);
+}

@@ -12,4 +12,8 @@ const char *pattern_describe(struct arena *a, const char *path);
 /* Returns a valid prefix for a path that is not, such as "/v1/" with a star for "^/v1/(.+)". */
 const char *pattern_suggest_prefix(struct arena *a, const char *path);
 
+/* Works like pattern_suggest_prefix for the path of a route. If the pattern continues a name, as in
+ * "/app_*", the result has a parameter in that segment, and quotes for YAML. */
+const char *pattern_suggest_route(struct arena *a, const char *path);
+
 #endif

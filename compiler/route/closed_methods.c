@@ -7,12 +7,14 @@
 #include "compiler/route/put.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/route.h"
+#include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
 	MAX_SETTINGS_BYTES = 300,
+	FIRST_ERROR_STATUS = 400,
 };
 
 /* Returns the next wider route that has the method for all calls of `narrow`, or NULL. */
@@ -116,11 +118,12 @@ static void path_check(struct model *m, const struct model_path *narrow)
 	}
 }
 
-/* A route that only responds or is hidden is meant to close its path. */
-static bool path_calls_backend(const struct model_path *p)
+/* A route that is hidden or only responds with an error is meant to close its path. */
+static bool path_serves_calls(const struct model_path *p)
 {
 	vec_foreach (const struct model_operation *, op, &p->operations)
-		if (!op->contract.fixed_response)
+		if (!op->contract.fixed_response ||
+			op->contract.fixed_response->status < FIRST_ERROR_STATUS)
 			return true;
 	return false;
 }
@@ -128,6 +131,6 @@ static bool path_calls_backend(const struct model_path *p)
 void closed_methods_note(struct model *m)
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if ((p->is_route || m->contract.has_partial_document) && path_calls_backend(p))
+		if ((p->is_route || m->contract.has_partial_document) && path_serves_calls(p))
 			path_check(m, p);
 }

@@ -1,5 +1,6 @@
 #include "compiler/route/loss.h"
 
+#include "compiler/openapi/template.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
@@ -201,6 +202,29 @@ void loss_warn_alias(const struct guard_pair *pair)
 			loss.lacking, operation_describe(r->a, pair->strict), loss.keeping);
 }
 
+/* Returns whether `strict` is a second way to the backend path of `lax`. Its request headers then
+ * often serve to tell the two apart, so copying them would be wrong. */
+static bool strict_is_second_entry(const struct guard_pair *pair)
+{
+	return pair->strict->contract.backend_path && !pair->lax->contract.backend_path &&
+	       !template_covers(pair->strict->template, pair->lax->template);
+}
+
+static const char *remedy_describe(const struct guard_pair *pair, const struct guard *g)
+{
+	struct arena *a = pair->lax_model->reader.a;
+	const struct guard_advice *f = g->advice;
+	const char *keeping = arena_printf(a, "add %s: %s to %s", f->field, value_of(pair, g),
+		operation_holder_text(a, pair->lax));
+	const char *dropping =
+		arena_printf(a, "make it an exception with %s: %s", f->field, f->exception);
+
+	if (str_eq(f->field, "headers") && strict_is_second_entry(pair))
+		return arena_printf(a, "if that rule is meant only for %.200s, %s; otherwise %s",
+			pair->strict->template, dropping, keeping);
+	return arena_printf(a, "%s, or %s", keeping, dropping);
+}
+
 void loss_warn(const struct guard_pair *pair, const char *relation)
 {
 	struct reader *r = &pair->lax_model->reader;
@@ -211,10 +235,8 @@ void loss_warn(const struct guard_pair *pair, const char *relation)
 		if (!f || g->flags & GUARD_OF_ACCESS || field_is_stated(pair, f->field))
 			continue;
 		reader_warn(r, "GuardDropped", place_get(r, pair->lax->place, f->field),
-			"lacks %s of %s, %s; add %s: %s to %s, or make it an exception with %s: %s",
-			g->find_lacking(pair), operation_describe(r->a, pair->strict), relation,
-			f->field, value_of(pair, g), operation_holder_text(r->a, pair->lax),
-			f->field, f->exception);
+			"lacks %s of %s, %s; %s", g->find_lacking(pair),
+			operation_describe(r->a, pair->strict), relation, remedy_describe(pair, g));
 	}
 }
 

@@ -43,7 +43,7 @@ static bool path_read(struct reader *r, struct place p, struct model_route *rout
 	if (!route->template || !contract_template_ok(route->template, &err))
 		return reader_refuse(r, "InvalidRoute", p,
 			"is \"%.200s\": %s; write a path such as %.200s", text, err.msg,
-			pattern_suggest_prefix(r->a, text));
+			pattern_suggest_route(r->a, text));
 	if (path_has_foreign_syntax(text))
 		return reader_refuse(r, "InvalidRoute", p,
 			"is \"%.200s\"; write {name} for one segment, and a final /* for the rest of the path",
@@ -164,7 +164,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 	if (pattern && may_mean_prefix) {
 		reader_refuse(r, "InvalidRoute", path,
 			"is a regular expression, which routes do not support; write a path such as %.200s",
-			pattern_suggest_prefix(r->a, json_str(path.at)));
+			pattern_suggest_route(r->a, json_str(path.at)));
 		return NULL;
 	}
 	if (pattern)

@@ -93,6 +93,9 @@ static const char *when_value_read(struct reader *r, struct place p)
 		why = "is empty, or begins or ends with a blank; remove the blanks, or the field for any value";
 	if (p.at && why)
 		reader_refuse(r, "InvalidSetting", p, "%s", why);
+	else if (value && strchr(value, '*'))
+		reader_note(r, p,
+			"has a *, which is compared as plain text and is not a wildcard; write the header's exact value, or remove the field for any value");
 	return value;
 }
 

@@ -1,10 +1,12 @@
 #include "compiler/setting/headers.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
+#include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -12,6 +14,7 @@
 
 enum {
 	MAX_CLAIM_NAME = 1024,
+	LONG_CACHING_S = 3600,
 	/* The first version of the gateway's settings format that can set X-Forwarded-Prefix. */
 	PREFIX_STAGE_VERSION = 3,
 	/* The first that sends X-Real-IP and X-Forwarded-Port, and lets a rule remove them. */
@@ -24,6 +27,16 @@ static void name_refuse(struct reader *r, struct place p, const char *name, cons
 {
 	if (why)
 		reader_refuse(r, "InvalidSetting", p, "\"%.60s\" %s", name, why);
+}
+
+/* Returns a better reason than `why` if a request gets the reserved header in another way. */
+static const char *request_name_explain(const char *name, const char *why)
+{
+	if (header_names_match(span_of(name), span_of("Host")))
+		return "is reserved for the gateway, which sends the host of the backend's URL; write the name in that URL, or set preserveHost: true to send the caller's Host";
+	if (header_names_match(span_of(name), span_of("X-Real-IP")))
+		return "is reserved for the gateway, which already sends the client's address in it to a route's backend; remove this entry";
+	return why;
 }
 
 /* Validates a map and allocates an array for its entries, or returns NULL. Errors quote no value,
@@ -54,8 +67,10 @@ static const char *key_read(struct reader *r, struct place p, const struct heade
 	enum header_action action)
 {
 	const char *name = json_key(p.at);
+	const char *why = header_rule_name_error(name, action);
 
-	name_refuse(r, p, name, header_rule_name_error(name, action));
+	name_refuse(r, p, name,
+		action == HEADER_SET_IN_REQUEST ? request_name_explain(name, why) : why);
 	repeated_key_refuse(r, p, rules);
 	return name;
 }
@@ -69,6 +84,21 @@ static bool name_suggests_secret(const char *name)
 		if (strcasestr(name, words[i]))
 			return true;
 	return false;
+}
+
+static bool directive_is_long(const char *cache_control, const char *directive)
+{
+	const char *found = strcasestr(cache_control, directive);
+
+	return found && strtol(found + strlen(directive), NULL, 10) >= LONG_CACHING_S;
+}
+
+/* Adds a note if the value lets browsers or a CDN keep an error for a long time. */
+static void cache_control_check(struct reader *r, struct place p, const char *value)
+{
+	if (directive_is_long(value, "max-age=") || directive_is_long(value, "s-maxage="))
+		reader_note(r, p,
+			"also applies to errors, such as a 404 or the gateway's own 502, so caches may keep those just as long; let the backend send this header, or write a shorter time");
 }
 
 static void set_read(
@@ -89,7 +119,11 @@ static void set_read(
 		else if (action == HEADER_SET_IN_REQUEST && name_suggests_secret(name))
 			reader_warn(r, "PasswordInDocument", at,
 				"looks like a secret, and all who can read the API, its pods or its image can read it; use a Secret of spec.backendSecrets with the entries header and value");
+		else if (action == HEADER_CHANGE_IN_RESPONSE &&
+			 str_eq_nocase(name, "Cache-Control"))
+			cache_control_check(r, at, value);
 		value_check_variables(r, at);
+		value_check_placeholders(r, at);
 		rules->set[rules->n_set++] = (struct answer_header){ name, value };
 	}
 }
@@ -123,7 +157,8 @@ static void request_values_read(struct reader *r, struct place p, struct header_
 		if (value == REQUEST_VALUE_UNKNOWN)
 			value_refuse(r, at, "address, uri, url, prefix or requestId");
 		else
-			name_refuse(r, at, name, header_rule_request_error(name, value));
+			name_refuse(r, at, name,
+				request_name_explain(name, header_rule_request_error(name, value)));
 		repeated_key_refuse(r, at, rules);
 		rules->from_request[rules->n_from_request++] =
 			(struct answer_header){ name, json_str(v) };

@@ -57,6 +57,9 @@ static void response_read_headers(struct reader *r, struct place p, struct contr
 		const char *why = header_error(e, json_key(v), value);
 
 		value_check_variables(r, place_member(r, p, v));
+		/* A Location may have the path's parameters, which placeholders_check knows. */
+		if (!str_eq_nocase(json_key(v), "location"))
+			value_check_placeholders(r, place_member(r, p, v));
 		if (why)
 			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
 				"%s; correct or remove this entry", why);

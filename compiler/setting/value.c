@@ -90,3 +90,33 @@ void value_check_variables(struct reader *r, struct place p)
 			reader_warn(r, "NotSupported", p,
 				"has a variable of nginx, which is sent as text; write a fixed value, or use headers.request.fromRequest for a request's address or URL");
 }
+
+/* Returns whether the text after a "{" completes a placeholder of Caddy. Only Caddy's own names
+ * count, because JSON and URI templates have braces, too. */
+static bool text_names_placeholder(const char *text)
+{
+	static const char *const words[] = { "client_ip", "host", "hostport", "method", "remote",
+		"remote_host", "remote_port", "scheme", "upstream_hostport", "uri", "uuid" };
+	static const char *const prefixes[] = { "cookie.", "env.", "err.", "file.", "header.",
+		"http.", "labels.", "path.", "query.", "re.", "rp.", "system.", "time.", "tls_",
+		"vars." };
+	const struct span name = { text, strcspn(text, "{}\" :,") };
+
+	if (text[name.n] != '}')
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (span_is(name, words[i]))
+			return true;
+	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
+		if (str_starts(text, prefixes[i]))
+			return true;
+	return false;
+}
+
+void value_check_placeholders(struct reader *r, struct place p)
+{
+	for (const char *c = json_str(p.at); c && (c = strchr(c, '{')); c++)
+		if (text_names_placeholder(c + 1))
+			reader_warn(r, "NotSupported", p,
+				"has a placeholder of Caddy, which is sent as text; write a fixed value, or use headers.request.fromRequest for a request's address or URL");
+}

@@ -21,6 +21,9 @@ uint32_t value_integer(struct reader *r, struct place p, uint32_t min, uint32_t 
 /* Warns if a header's value has a variable of nginx, such as $host, which is sent as text. */
 void value_check_variables(struct reader *r, struct place p);
 
+/* Warns in the same way of a placeholder of Caddy, such as {remote_host}. */
+void value_check_placeholders(struct reader *r, struct place p);
+
 /* Reports "is VALUE, expected …". Returns false. */
 bool value_refuse(struct reader *r, struct place p, const char *expected);
 

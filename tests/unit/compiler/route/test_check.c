@@ -90,6 +90,10 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: /admin/}", "write path: /admin/* for" },
 		{ "{path: /admin, methods: [GET, HEAD]}" },
 		{ "{path: '/api*'}", "write a path such as /api/*" },
+		{ "{path: '/app_*'}", "write a path such as \"/app_{id}/*\"" },
+		{ "{path: '^/a/app-.*'}", "write a path such as \"/a/app-{id}/*\"" },
+		{ "{path: '/app_/(.*)'}", "write a path such as /app_/*" },
+		{ "{path: '/app_{id}/*'}" },
 		{ "{path: '/v1/(.*)'}", "write a path such as /v1/*" },
 		{ "{path: '/v1/{**rest}'}", "write a path such as /v1/*" },
 		{ "{path: '~/api/.*'}", "write a path such as /api/*" },
@@ -214,6 +218,7 @@ static void a_route_neither_covers_a_document_nor_takes_its_guarded_calls(void *
 
 static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
 {
+#define EMBEDS "{path: /embed/*, backendPath: /app/*, headers: {request: {set: {X-Embed: a}}}}"
 #define MARKED "{path: /a/*, headers: {request: {set: {X-Zone: a}}}}"
 	static const char *const examples[][N_COLUMNS] = {
 		{ MARKED ", {path: /a/b/*}", "warning: spec.routes[1].headers: lacks the rule for the request header \"X-Zone\" of the route /a/*" },
@@ -223,6 +228,13 @@ static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
 		{ MARKED ", {path: /a/b/*, headers: {}}" },
 		{ MARKED ", {path: /a/b/*, " WEB "}" },
 		{ MARKED ", {path: /b/*, backendPath: /*}", "warning: spec.routes[1].headers: lacks" },
+		{ MARKED ", {path: /b/*, backendPath: /a/*}", "all its calls reach; add headers: {request:" },
+		{ EMBEDS ", {path: /app/*}, {path: /*}",
+		  "spec.routes[1].headers: lacks the rule for the request header \"X-Embed\" of the route /embed/*, whose path at the backend all its calls reach; "
+		  "if that rule is meant only for /embed/*, make it an exception with headers: {}; otherwise add headers: {request:" },
+		{ EMBEDS ", {path: /app/*, headers: {}}, {path: /*}" },
+		{ EMBEDS ", {path: /app/a/*, headers: {}}, {path: /*}", "some of its calls reach" },
+		{ EMBEDS ", {path: /app/*, methods: [GET], headers: {}}, {path: /*}", "some of its calls reach" },
 		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*}", "warning: spec.routes[1].rateLimits: lacks the limit \"few\"" },
 		{ "{path: /a/*, rateLimits: [few]}, {path: /a/b/*, rateLimits: []}" },
 	};
@@ -265,6 +277,13 @@ static void a_route_that_probably_does_not_mean_what_it_says_gets_a_warning(void
 		{ SETS("a ${tenant}"), "has a variable of nginx" },
 		{ "{path: /*, headers: {response: {set: {X-A: $http_origin}}}}", "has a variable of nginx" },
 		{ "{path: /*, respond: {status: 301, headers: {Location: 'https://a$request_uri'}}}", "has a variable of nginx" },
+		{ SETS("{remote_host}"), "warning: spec.routes[0].headers.request.set.X-A: has a placeholder of Caddy" },
+		{ SETS("https://{http.request.host}/"), "has a placeholder of Caddy" },
+		{ SETS("${host}"), "has a variable of nginx" },
+		{ "{path: /*, headers: {response: {set: {X-A: 'attachment; filename={query.dl}'}}}}", "has a placeholder of Caddy" },
+		{ "{path: /*, respond: {status: 200, headers: {X-A: '{header.X-B}'}}}", "has a placeholder of Caddy" },
+		{ "{path: '/{host}/*', respond: {status: 301, headers: {Location: '/a/{host}/{*}'}}}" },
+		{ SETS("{\"host\":{\"query.a\":1}}, {}, </users/{user_id}{?query}>, {host") },
 		{ SETS("$5 a bag, US$, $filter, $") },
 	};
 
@@ -342,6 +361,45 @@ static void validation_without_a_document_gets_a_warning(void **state UNUSED)
 		compile(a, NULL, "routes: [{path: /*}], validation: {requests: none}").list.n, 0);
 }
 
+/* Returns the only note for a route with these settings, or "" if there is none. */
+static const char *note_of(struct arena *a, const char *settings)
+{
+	const struct toolkit_diagnostics found =
+		compile(a, NULL, arena_printf(a, "routes: [{path: /a/*, %s}]", settings));
+
+	assert_int_equal(found.list.n, 0);
+	assert_true(found.notes.n <= 1);
+	return found.notes.n > 0 ? found.notes.at[0] : "";
+}
+
+static void a_star_in_the_value_of_when_gets_a_note(void **state UNUSED)
+{
+#define WHEN(value)                                                                                \
+	"backends: [{url: 'http://a'}, {url: 'http://b', when: {header: Host" value "}}]"
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_non_null(strstr(note_of(a, WHEN(", value: '*.mock.*'")),
+		"spec.routes[0].backends[1].when.value: has a *, which is compared as plain text"));
+	assert_string_equal(note_of(a, WHEN(", value: a.mock.example")), "");
+	assert_string_equal(note_of(a, WHEN("")), "");
+}
+
+static void a_response_rule_for_long_caching_gets_a_note(void **state UNUSED)
+{
+#define RESPONSE(header) "headers: {response: {set: {" header "}}}"
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_non_null(strstr(note_of(a, RESPONSE("Cache-Control: 'public, max-age=315360000'")),
+		"spec.routes[0].headers.response.set.Cache-Control: also applies to errors"));
+	assert_string_not_equal(
+		note_of(a, RESPONSE("cache-control: 'max-age=0, S-Maxage=3600'")), "");
+	assert_string_equal(note_of(a, RESPONSE("Cache-Control: max-age=3599")), "");
+	assert_string_equal(
+		note_of(a, RESPONSE("Strict-Transport-Security: max-age=31536000")), "");
+	assert_string_equal(
+		note_of(a, "headers: {request: {set: {Cache-Control: max-age=3600}}}"), "");
+}
+
 static void an_api_has_at_most_128_routes(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -371,6 +429,8 @@ int main(void)
 		cmocka_unit_test(a_scope_that_a_prefix_once_replaced_makes_no_list_invalid),
 		cmocka_unit_test(encoded_slashes_beside_an_authorization_service_need_a_decision),
 		cmocka_unit_test(validation_without_a_document_gets_a_warning),
+		cmocka_unit_test(a_star_in_the_value_of_when_gets_a_note),
+		cmocka_unit_test(a_response_rule_for_long_caching_gets_a_note),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};
 

@@ -34,6 +34,8 @@ static void the_note_has_the_methods_and_a_route_that_removes_it(void **state UN
 			"{path: \"/a/b/*\", methods: [GET], backendPath: \"/b/*\", open: true}" },
 		{ "{path: /*, open: true, " WEB "}, {path: /orders, methods: [POST]}",
 			"methods: [PUT, DELETE, PATCH], open: true, backends: [{\"url\":\"http://web\"}]}" },
+		{ "{path: /*}, {path: /old, methods: [GET], respond: {status: 301, headers: {Location: /new}}}",
+			"{path: \"/old\", methods: [POST, PUT, DELETE, PATCH]}" },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 

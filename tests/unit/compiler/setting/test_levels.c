@@ -181,7 +181,10 @@ static void a_header_from_the_request_needs_a_known_value_and_a_free_name(void *
 		{ "fromRequest: {Authorization: requestId}", "carries a secret" },
 		{ "fromRequest: {a: uri}, fromClaims: {A: sub}", "is already set" },
 		{ "set: {X-Forwarded-For: a}", "write fromRequest: {X-Forwarded-For: address}" },
-		{ "set: {X-Real-IP: a}", "is reserved" },
+		{ "set: {X-Real-IP: a}", "already sends the client's address" },
+		{ "fromRequest: {x-real-ip: address}", "already sends the client's address" },
+		{ "set: {Host: minio}", "write the name in that URL, or set preserveHost: true" },
+		{ "remove: [Host]", "is reserved for the gateway; remove this entry" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
