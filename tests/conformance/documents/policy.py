@@ -34,7 +34,7 @@ DOCUMENT = {
     "openapi": "3.0.0",
     "info": {"title": "Orders", "version": "1"},
     "x-wso2-basePath": "/orders",
-    "x-wso2-production-endpoints": {"urls": ["http://orders:8000"]},
+    "x-wso2-production-endpoints": {"urls": ["http://orders.warehouse:8000"]},
     "x-apim-request-hook": REQUEST_HOOK,
     "x-apim-response-hook": 'response.headers["Strict-Transport-Security"] = "max-age=0"',
     "paths": {

@@ -66,7 +66,7 @@ def metrics_and_logs_name_the_member(world, _):
     assert "gateway_requests_total{" not in scrape(gateway, "?api=nobody")
 
     def samples(of):
-        varying = re.compile("_bucket|_sum|memory|connections|build_info")
+        varying = re.compile("_bucket|_sum|_seconds_total|memory|connections|build_info")
         return [line for line in scrape(of, "?api=orders").splitlines() if not varying.search(line)]
 
     dedicated = Pod(world, document(world, "orders")).gateway.start()
