@@ -351,7 +351,7 @@ static bool method_override_is_safe(struct decision *d)
 	struct span value;
 
 	/* A documented part of a route allows no override, and must not run one as a POST. */
-	if (op->method != METHOD_POST || !(op->route || api->has_partial_document))
+	if (op->method != METHOD_POST || !verdict_is_for_application(d->verdict))
 		return true;
 	const size_t n = decision_header(d, "x-http-method-override", &value);
 

@@ -265,7 +265,7 @@ static bool location_means_backend(struct arena *a, const struct verdict *v,
 {
 	if (v->operation->traffic->redirects == REDIRECTS_ALL)
 		return true;
-	if (!v->operation->route)
+	if (!verdict_is_for_application(v))
 		return false;
 	if (l->status / 100 == 2)
 		return true;
@@ -345,7 +345,8 @@ static const char *forwarded_prefix(struct arena *a, const struct verdict *v)
 static bool location_has_forwarded_prefix(struct arena *a, const struct verdict *v,
 	const struct location *l, struct path_prefixes own)
 {
-	return (v->operation->route || v->operation->traffic->redirects == REDIRECTS_ALL) &&
+	return (verdict_is_for_application(v) ||
+		       v->operation->traffic->redirects == REDIRECTS_ALL) &&
 	       public_prefix_wins(prefix_match(l->path, forwarded_prefix(a, v)), l->path, own);
 }
 

@@ -71,8 +71,7 @@ static bool make_run_dir(struct arena *a, const struct settings *s, bool has_key
 {
 	if (mkdir(s->run_dir, 0750) != 0 && errno != EEXIST)
 		return err_set(err, ERR_INVALID, "%s: %s", s->run_dir, strerrordesc_np(errno));
-	/* A restarted container finds its earlier files, but has lost the record of later writes.
-	 */
+	/* A restarted container finds its earlier files, but not the count of later writes. */
 	folder_remove(arena_printf(a, "%s/cache", s->run_dir));
 	return (has_key || key_make(s->run_dir, err)) && write_pages(a, s, err);
 }

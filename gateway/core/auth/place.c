@@ -1,5 +1,6 @@
 #include "gateway/core/auth/place.h"
 
+#include "gateway/core/forward.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -179,7 +180,8 @@ struct span place_strip(struct arena *a, const struct contract *c, const struct 
 
 	if (text.n == 0)
 		return text;
-	if (in == KEY_IN_COOKIE && v->bearer && v->operation->route && v->api->token_cookie)
+	if (in == KEY_IN_COOKIE && v->bearer && verdict_is_for_application(v) &&
+		v->api->token_cookie)
 		rest = cookies_without_unverified(
 			a, text, v->api->token_cookie, v->bearer + strlen("Bearer "));
 	else

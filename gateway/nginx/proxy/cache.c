@@ -3,6 +3,7 @@
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/cache_control.h"
+#include "gateway/core/forward.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
@@ -332,9 +333,9 @@ static bool response_is_shareable(ngx_http_request_t *r, const struct ctx *ctx)
 		return false;
 	if (answer_says(r, "public") || answer_says(r, "s-maxage"))
 		return true;
-	/* Behind a route, any cookie may be the application's session, even after a part of the
-	 * route has been documented. Frameworks put must-revalidate on personal pages, too. */
-	if ((v->operation->route || v->api->has_partial_document) && request_header(r, "cookie"))
+	/* Behind a route, any cookie may be the application's session. Frameworks put
+	 * must-revalidate on personal pages, too. */
+	if (verdict_is_for_application(v) && request_header(r, "cookie"))
 		return false;
 	if (answer_says(r, "must-revalidate"))
 		return true;

@@ -4,6 +4,7 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
+#include "gateway/core/forward.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/validate/body.h"
@@ -143,7 +144,7 @@ static bool route_header_add(const struct ctx *ctx, ngx_table_elt_t *header, str
 	return true;
 }
 
-/* Adds the headers that web applications expect from a reverse proxy. Only routes get them. */
+/* Adds the headers that web applications expect from a reverse proxy. */
 static bool route_headers_add(const struct ctx *ctx)
 {
 	static u_char lower_address[] = "x-real-ip", lower_port[] = "x-forwarded-port";
@@ -153,7 +154,7 @@ static bool route_headers_add(const struct ctx *ctx)
 		.lowcase_key = lower_port };
 	const struct verdict *v = &ctx->verdict;
 
-	if (!v->operation || !v->operation->route)
+	if (!v->operation || !verdict_is_for_application(v))
 		return true;
 	if (v->method_override && !header_push(&ctx->request->headers_in.headers,
 					  "X-HTTP-Method-Override", span_of(v->method_override)))

@@ -140,3 +140,25 @@ def no_route_reaches_a_validated_operation_at_the_backend(world, _):
     pod.edit(api=stage_of(world, routes[1], operations=rules, validation={})["api"])
     expect(gateway, {"GET /api/orders": 405, "GET /api/customers": 404})
     return gateway
+
+
+@pytest.mark.story
+def documenting_a_call_keeps_its_headers_cookie_and_redirects(world, _):
+    token = staff(world)["Authorization"].removeprefix("Bearer ")
+    cookie = {"Cookie": f"session={token}"}
+    front_end = route("/*", backends=[{"url": "http://127.0.0.1:1"}])
+    routes = front_end, route("/api/*", undocumented=True, backendPath="/files/*")
+    rules = [
+        {"match": "GET /api/special/say", "backendPath": "/files/special/say"},
+        {"match": "GET /api/me", "backendPath": "/files/me"},
+    ]
+    fields = {"operations": rules, "forwardToken": True, "tokenFrom": {"cookie": "session"}}
+    policy = {"apiPolicies": [{"name": "company", "defaults": {"forwardToken": True}}]}
+    paths = {"/api/me": {"get": {}}, "/api/special/say": {"get": {}}}
+    gateway = Pod(world, document(paths), stage_of(world, *routes, **fields, **policy)).gateway.start()
+    for path in "/api/other", "/api/me":
+        received = dict(json.loads(call(gateway, path, cookie).body)["headers"])
+        assert (received["X-Real-IP"], received["Cookie"]) == ("127.0.0.1", cookie["Cookie"]), path
+    created = call(gateway, "/api/special/say?status=201&h=Location:/files/7", cookie)
+    assert created.getheader("Location") == "/api/7"
+    return gateway
