@@ -28,6 +28,7 @@ NO_REFERENCES = {
     "parentRef.namespace",
     "parentRef.sectionName",
     "secretNamespace",
+    "service.acmeHosts",
     "service.loadBalancerClass",
     "sharedKey.entry",
 }
