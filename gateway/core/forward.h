@@ -8,14 +8,6 @@
 struct arena;
 struct route;
 
-/* Returns whether the call's backend is treated as a web application. That holds for a route, and
- * for the operations of a document that describes a part of one, so that documenting a call does
- * not change its headers, cookies or redirects. v->operation must be set. */
-static inline bool verdict_is_for_application(const struct verdict *v)
-{
-	return v->operation->route || v->api->has_partial_document;
-}
-
 /* Sets v->forward, v->is_base_path and v->strip_auth. v->operation must already be set. */
 void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
 	struct span query, struct verdict *v);

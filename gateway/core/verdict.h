@@ -183,6 +183,14 @@ static inline const struct contract_traffic *verdict_traffic(const struct verdic
 	return v->api ? &v->api->traffic : &none;
 }
 
+/* Returns whether the call's backend is treated as a web application. That holds for a route, and
+ * for the operations of a document that describes a part of one, so that documenting a call does
+ * not change its headers, cookies or redirects. v->operation must be set. */
+static inline bool verdict_is_for_application(const struct verdict *v)
+{
+	return v->operation->route || v->api->has_partial_document;
+}
+
 /* Polls for the result of a wait. Returns true if it is available in *w. Otherwise it sets *v to
  * VERDICT_WAIT and returns false. */
 bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v);

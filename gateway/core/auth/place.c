@@ -1,6 +1,5 @@
 #include "gateway/core/auth/place.h"
 
-#include "gateway/core/forward.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"

@@ -3,7 +3,6 @@
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/cache_control.h"
-#include "gateway/core/forward.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"

@@ -4,7 +4,6 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
-#include "gateway/core/forward.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/validate/body.h"
