@@ -10,7 +10,9 @@ hot_cflags  = $(ALL_CFLAGS) -Wno-null-dereference -fno-semantic-interposition -f
 	$(if $(filter gateway/nginx/%,$<),-Wno-pedantic -Wno-undef $(NGINX_INC),$(call pkg_of,$<))
 profile    := $(if $(SYSROOT),$(TRAINING)/complete,$(wildcard $(TRAINING)/complete))
 # A function that the training has not run, or that differs on another architecture, is optimised as without a profile.
-use_profile = -fprofile-use=$(TRAINING)/$*.gcda -fprofile-partial-training $(if $(SYSROOT),,-Wno-coverage-mismatch -Wno-missing-profile)
+# gcc finds the profile by the name of the auxiliary outputs, so that name must be the instrumented object's.
+use_profile = -fprofile-use -dumpdir $(TRAINING)/$(*D)/ -dumpbase $(*F) -fprofile-partial-training \
+	$(if $(SYSROOT),,-Wno-coverage-mismatch -Wno-missing-profile)
 hot_needs  := $B/gen/proto/bus.pb-c.h $(NGINX_TREE)/objs/ngx_auto_config.h
 
 $B/optimised/%.o: %.c $(profile) | $(hot_needs)
