@@ -12,7 +12,7 @@ profile    := $(if $(SYSROOT),$(TRAINING)/complete,$(wildcard $(TRAINING)/comple
 # A function that the training has not run, or that differs on another architecture, is optimised as without a profile.
 # gcc finds the profile by the name of the auxiliary outputs, so that name must be the instrumented object's.
 use_profile = -fprofile-use -dumpdir $(TRAINING)/$(*D)/ -dumpbase $(*F) -fprofile-partial-training \
-	$(if $(SYSROOT),,-Wno-coverage-mismatch -Wno-missing-profile)
+	$(if $(SYSROOT),,-Wno-error -Wno-coverage-mismatch -Wno-missing-profile)
 hot_needs  := $B/gen/proto/bus.pb-c.h $(NGINX_TREE)/objs/ngx_auto_config.h
 
 $B/optimised/%.o: %.c $(profile) | $(hot_needs)
