@@ -168,7 +168,7 @@ test_9_an_http_route_joins_a_gateway() {
 	accept backendtlspolicy routed.mgw ancestors ancestorRef
 	eventually says routed 'serves HTTPRoute routed at http://api.example.com'
 	k delete healthcheckpolicy routed-mgw
-	eventually is healthcheckpolicy routed-mgw '{..targetRef.name} {..port} {..requestPath}' 'routed 9095 /health/'
+	eventually is healthcheckpolicy routed-mgw '{..targetRef.name} {..port} {..requestPath}' 'routed 9095 /health'
 	k get configmap routed.mgw-ca -o 'jsonpath={.data.ca\.crt}' >"$TMP/ca.crt"
 	k get secret routed.mgw-tls -o 'jsonpath={.data.tls\.crt}' | base64 -d |
 		openssl verify -x509_strict -purpose sslserver -CAfile "$TMP/ca.crt" -verify_hostname routed.default.svc
