@@ -341,7 +341,7 @@ static const struct path_refusal *refusal_new(
 	return refusal;
 }
 
-/* Refuses a character that the API does not allow, or that stands in the wrong part of the path. */
+/* Refuses a character that the API does not allow, or that is in the wrong part of the path. */
 static const struct path_refusal *characters_check(const struct reading *r, const struct target *t)
 {
 	const struct route *route = r->route;

@@ -24,7 +24,7 @@ def staff(world, **claims):
 
 
 def upload(gateway, protocol, path, size, *options):
-    """Returns the length that the backend was told, and the bytes that it read."""
+    """Returns the Content-Length that the backend received, and the bytes that it read."""
     status, echo = curl(gateway, protocol, path, *options, body=b"x" * size)
     assert status == 200, (path, size, echo)
     return headers_of(echo)["Content-Length"], echo["body"]
