@@ -143,6 +143,9 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 		vec_add(a, &w->moved, node_ref(a, stray));
 		moved = mix(moved, stray->version);
 	}
+	/* The bus drops a message whose ID it has seen, but an upgrade's requests must repeat. */
+	if (r->upgrade.is_outdated)
+		moved = mix(moved, (uint64_t)r->upgrade.requested_us);
 	w->uid = arena_dup(a, r->uid);
 	w->generation = r->generation;
 	w->resource_version = version_text(a, n);

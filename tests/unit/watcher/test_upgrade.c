@@ -131,11 +131,18 @@ static void an_api_that_was_not_ready_stops_nothing(void **state)
 static void a_request_that_the_old_version_took_is_repeated(void **state)
 {
 	SCENE;
+	const char *const subject = "cr.api.shop.api-0";
+	const char *const cause = "the operator's images changed";
+	const char *first_id;
 
 	upgrade_begin(s, 1);
-	assert_int_equal(ticks(s, OUTDATED), 1);
+	passes(s, UPGRADE_TICK_MS);
+	first_id = says(s, subject, cause)->id;
+	/* The old api-svc finds nothing to change, so the API keeps its resource version. */
+	passes(s, UPGRADE_TICK_MS);
+	is_quiet(s);
 	passes(s, UPGRADE_REPEAT_MS);
-	assert_int_equal(ticks(s, UPGRADED), 1);
+	assert_string_not_equal(says(s, subject, cause)->id, first_id);
 }
 
 static void a_new_api_begins_no_upgrade(void **state)
