@@ -12,7 +12,7 @@ from support import algorithms, cache, endpoints, grpc_peers, jwks, limits
 from support.backend import Backend
 from support.compiled import curl, document
 from support.dialog import Connection
-from support.world import CLAIMS, basic, get, says_healthy, users, wait
+from support.world import CLAIMS, basic, free_port, get, says_healthy, users, wait
 
 BREAKER = {"windowMs": 60000, "bucketMs": 10000, "volume": 3, "percent": 50, "resetMs": 60000, "codes": [500]}
 WEBSOCKET = {"Connection": "upgrade", "Upgrade": "websocket"}
@@ -177,7 +177,7 @@ def key_managers_and_issuers_are_tried_at_every_address(world, _):
     gateway = world.gateway(GATEWAY_HOSTS=str(hosts)).start()
     assert get(gateway, "/users/opaque", "good-at-the-second-address")[0] == 200
     gateway.stop()
-    issuer = jwks.Issuer()
+    issuer = jwks.Issuer(port=free_port())
     issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="known")]
     # A listener with a full backlog drops SYNs, as a host does that is down.
     with (

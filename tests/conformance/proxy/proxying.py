@@ -17,7 +17,7 @@ from support.grpc_peers import call as grpc_call, grpc_backend
 from support.limits import passed
 from support.mcp_tools import use
 from support.traffic import ANY, CACHED, contract, daily, limited, say, seen, serve, url
-from support.world import PATIENCE, api_key, in_parallel, key_manager, running, wait
+from support.world import PATIENCE, api_key, free_port, in_parallel, key_manager, running, wait
 
 STAFF = "security: [staff: []]\n"
 TOKEN_FROM = {"tokenFrom": {"cookie": "__Host-id", "query": "token"}}
@@ -51,7 +51,7 @@ def a_broken_operation_does_not_send_all_calls_to_a_broken_canary(world, _):
 
 class OneAddress(Backend):
     def server_bind(self):
-        self.server_address = ("127.0.0.1", 0)
+        self.server_address = ("127.0.0.1", free_port())
         super().server_bind()
 
 

@@ -13,7 +13,7 @@ from support.world import CLAIMS, PATIENCE
 class Issuer:
     """Publishes what it is told to, or nothing."""
 
-    def __init__(self, certificate=None, key=None):
+    def __init__(self, certificate=None, key=None, port=0):
         self.keys, self.status, self.body, self.asked, self.hold = [], 200, None, [], threading.Event()
         self.configuration = self.headers = None
         self.hold.set()
@@ -38,7 +38,7 @@ class Issuer:
             def log_message(self, *_):
                 pass
 
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler)
         self.server.daemon_threads = True
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -105,6 +105,7 @@ ports = Ports()
 
 
 def free_port():
+    """The port is free on every loopback address. One that the kernel picks for 127.0.0.1 may be in use by a call from 127.0.0.2."""
     return ports.take()
 
 
