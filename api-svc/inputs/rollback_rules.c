@@ -95,10 +95,12 @@ const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct json *record = json_get(in->rollback, "guards");
 	struct toolkit_inputs newest = *target;
 
-	if (!in->rollback || (record && (json_len(record) == 0 || rollback_has_begun(in))))
+	if (!in->rollback || (record && rollback_has_begun(in)))
 		return NULL;
 	if (!newest_documents_read(scratch, in, &newest))
 		newest.n_documents = 0;
+	if (!rollback_has_begun(in))
+		rollback_check_omissions(a, target, &newest, &scan->diagnostics);
 	if (!record)
 		return restored_operations_describe(a, target, &newest);
 	restored_guards_check(a, target, &newest, record, &scan->diagnostics);

@@ -4,7 +4,6 @@
 #include "compiler/document/openapi.h"
 #include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
-#include "compiler/route/loss.h"
 #include "compiler/route/undocumented.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
@@ -190,32 +189,6 @@ static void paths_compare(struct change c, const struct model_path *old,
 	}
 }
 
-/* Reports the guarded operations of an old path whose calls a route takes, now that the document
- * omits them. */
-static void omissions_compare(
-	const struct change *c, const struct model_path *old, struct reader *report)
-{
-	struct model *before = c->before->model, *after = c->after->model;
-
-	for (unsigned int bit = METHOD_GET; bit < METHOD_OTHER; bit <<= 1) {
-		const enum method method = (enum method)bit;
-		const struct model_operation *op = path_operation(before, old, method);
-		const struct model_operation *taker =
-			op ? undocumented_find_taker(after, method, old->template) : NULL;
-		const struct guard_pair pair = { before, after, op, taker,
-			&c->after->in->settings };
-		const char *lost = taker ? loss_find(&pair) : NULL;
-
-		if (lost)
-			reader_refuse(report, "GuardDropped",
-				(struct place){ .path = arena_printf(c->a, "%s %.200s",
-							method_name(method), old->template) },
-				"is no longer documented, so its calls would go to %s, which lacks %s; "
-				"add a route for its path, or accept the change with an optional rule that lifts the guard",
-				operation_describe(c->a, taker), lost);
-	}
-}
-
 void toolkit_find_lost_guards(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret)
 {
@@ -235,7 +208,6 @@ void toolkit_find_lost_guards(struct arena *a, const struct toolkit_inputs *befo
 		if (old && !old->is_route && !fresh->is_route)
 			paths_compare(c, old, fresh, &report);
 	}
-	vec_foreach (const struct model_path *, old, &old_release.model->paths)
-		if (!old->is_route && fresh_release.model->contract.has_partial_document)
-			omissions_compare(&c, old, &report);
+	undocumented_check_omissions(
+		old_release.model, fresh_release.model, &after->settings, &report);
 }

@@ -5,6 +5,7 @@
 #include "compiler/diff/release.h"
 #include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
+#include "compiler/route/undocumented.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
@@ -217,4 +218,20 @@ const struct json *rollback_excuse_rules(struct arena *a, const struct toolkit_i
 	}
 	json_set(a, fields, "operations", rules);
 	return rules_are_kept(&old, &fresh, &target->settings, ret) ? fields : NULL;
+}
+
+void rollback_check_omissions(struct arena *a, const struct toolkit_inputs *target,
+	const struct toolkit_inputs *newest, struct toolkit_diagnostics *ret)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct reader report = { .a = a, .diagnostics = ret, .document = "" };
+	struct release old = { 0 }, fresh = { 0 };
+
+	if (!json_get(target->fields, "routes") || !release_read(scratch, target, &old))
+		return;
+	/* A route that was added for the rollback may contradict the newest documents. */
+	(void)release_read(scratch, newest, &fresh);
+	vec_foreach (struct model *, before, &fresh.models)
+		vec_foreach (struct model *, after, &old.models)
+			undocumented_check_omissions(before, after, &target->settings, &report);
 }

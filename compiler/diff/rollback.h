@@ -17,4 +17,10 @@
 const struct json *rollback_excuse_rules(struct arena *a, const struct toolkit_inputs *target,
 	const struct toolkit_inputs *newest, struct toolkit_diagnostics *ret);
 
+/* Reports an error for each guarded operation of `newest` that the target omits, if a route with
+ * `undocumented: true` would take its calls without that guard. The backend is not rolled back, so
+ * it still has the operation. */
+void rollback_check_omissions(struct arena *a, const struct toolkit_inputs *target,
+	const struct toolkit_inputs *newest, struct toolkit_diagnostics *ret);
+
 #endif

@@ -1,6 +1,7 @@
 #include "compiler/route/undocumented.h"
 
 #include "compiler/openapi/template.h"
+#include "compiler/route/loss.h"
 #include "compiler/route/put.h"
 #include "compiler/setting/row.h"
 #include "lib/base/arena.h"
@@ -66,4 +67,37 @@ void undocumented_check_rules(struct model *m)
 				"document the operation, or move the setting to a route for its path",
 				guard, taker->name);
 	}
+}
+
+static void path_check_omissions(struct model *before, struct model *after,
+	const struct model_path *old, const struct toolkit_settings *settings,
+	struct reader *report)
+{
+	for (unsigned int bit = METHOD_GET; bit < METHOD_OTHER; bit <<= 1) {
+		const enum method method = (enum method)bit;
+		const struct model_operation *op = path_operation(before, old, method);
+		const struct model_operation *taker =
+			op ? undocumented_find_taker(after, method, old->template) : NULL;
+		const struct guard_pair pair = { before, after, op, taker, settings };
+		const char *lost = taker ? loss_find(&pair) : NULL;
+
+		if (lost)
+			reader_refuse(report, "GuardDropped",
+				(struct place){ .path = arena_printf(report->a, "%s %.200s",
+							method_name(method), old->template) },
+				"is no longer documented, so its calls would go to %s, which lacks %s; "
+				"add a route for its path with that guard and undocumented: true, "
+				"or accept the change with an optional rule that lifts the guard",
+				operation_describe(report->a, taker), lost);
+	}
+}
+
+void undocumented_check_omissions(struct model *before, struct model *after,
+	const struct toolkit_settings *settings, struct reader *report)
+{
+	if (!after->contract.has_partial_document && !after->is_stub)
+		return;
+	vec_foreach (const struct model_path *, old, &before->paths)
+		if (!old->is_route)
+			path_check_omissions(before, after, old, settings, report);
 }

@@ -14,4 +14,9 @@ const struct model_operation *undocumented_find_taker(
  * the calls that it is meant for. */
 void undocumented_check_rules(struct model *m);
 
+/* Reports an error for each guarded operation of `before` that `after` leaves to a route without
+ * that guard. */
+void undocumented_check_omissions(struct model *before, struct model *after,
+	const struct toolkit_settings *settings, struct reader *report);
+
 #endif

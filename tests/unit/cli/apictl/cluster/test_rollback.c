@@ -563,6 +563,49 @@ static void a_rollback_is_checked_even_if_the_newest_documents_are_lost(void **s
 	assert_non_null(strstr(printed_rule(), "admin"));
 }
 
+/* ---- operations that the earlier image leaves to a route ---- */
+
+#define REST "{'path':'/*','undocumented':true}"
+
+/* Rolls out a guarded operation beside the route, after a document without it, or after none. */
+static const char *partial_release(struct arena *a, bool had_document)
+{
+	first_release(a, false);
+	const char *old = release(ORDERS,
+		arena_printf(a,
+			"{%s'basePath':'/t','backends':[{'url':'http://t'}],'routes':[" REST "]}",
+			had_document ? "" : "'definition':null,"));
+
+	release(GUARDED_REFUND, "{'definition':{'configmapName':'doc'}}");
+	return old;
+}
+
+static void a_rollback_leaves_no_guarded_operation_to_a_route(void **state UNUSED)
+{
+	static const char *const remedies[] = {
+		"{'routes':[" REST
+		",{'path':'/refunds/*','undocumented':true,'scopes':['refund']}]}",
+		"{'operations':[{'match':'POST /refunds','optional':true,'scopes':[]}]}",
+	};
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(remedies); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *old = partial_release(a, i % 2);
+
+		assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+		assert_error("POST /refunds: is no longer documented");
+		assert_false(roll_back());
+		assert_error("POST /refunds: is no longer documented");
+		assert_null(pinned());
+		edit(remedies[i / 2]);
+		if (!roll_back())
+			fail_msg("case %zu: %s", i, err.msg);
+		assert_string_equal(running(), old);
+		/* A rollback that has begun is not refused afterwards. */
+		edit("{'routes':[" REST "],'operations':null}");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -578,6 +621,7 @@ int main(void)
 		cmocka_unit_test(a_restored_scope_keeps_its_groups_in_any_order_of_the_files),
 		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
 		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
+		cmocka_unit_test(a_rollback_leaves_no_guarded_operation_to_a_route),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
 		cmocka_unit_test(a_dry_run_finds_an_image_that_predates_routes),
