@@ -574,9 +574,9 @@ def add_application(h, person):
 
 @step(4, applications)
 def delete_application(h, name):
-    """The owner creates another application of the same name, and keeps trying the old credentials."""
+    """The first owner creates another application of the same name, and keeps trying the old credentials."""
     application = find_application(h, name)
-    require(application.subscriptions and application.owner not in h.model.suspended)
+    require(application.subscriptions and not {name, application.owner} & h.model.suspended)
     h.model.delete_application(application)
     h.portal.ask(application.owner, "DELETE", f"{STORE}/applications/{h.ids[application]}")
     h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
