@@ -55,8 +55,7 @@ static struct toolkit_diagnostics with_match_warnings(const struct inputs *in)
 	struct toolkit_diagnostics all = { .warnings = in->diagnostics.warnings };
 
 	vec_foreach (struct toolkit_diagnostic *, d, &in->scan.diagnostics.list)
-		if (d->severity == TOOLKIT_WARNING && str_eq(d->code, "InvalidRule") &&
-			str_ends(d->path, ".match")) {
+		if (d->severity == TOOLKIT_WARNING && str_ends(d->path, ".match")) {
 			vec_add(in->arena, &all.list, d);
 			all.warnings++;
 		}

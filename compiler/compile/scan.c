@@ -18,6 +18,7 @@
 #include "compiler/route/check.h"
 #include "compiler/route/health.h"
 #include "compiler/route/prefix.h"
+#include "compiler/route/undocumented.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rule.h"
 #include "gateway/core/contract/endpoint.h"
@@ -193,6 +194,9 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	}
 	compile_check_fields(&whole, &models);
 	compile_check_retry_on(&models);
+	if (ret->diagnostics.errors == 0)
+		vec_foreach (struct model *, m, &models)
+			undocumented_check_rules(m);
 	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
 		ret->default_security = policy_apply_default_security(models.at[0]);
 	ret->fields = descriptions_export(

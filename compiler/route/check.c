@@ -9,7 +9,6 @@
 #include "compiler/policy/precedence.h"
 #include "compiler/route/closed_methods.h"
 #include "compiler/route/loss.h"
-#include "compiler/route/undocumented.h"
 #include "compiler/route/wider.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
@@ -232,8 +231,6 @@ static void model_check(struct model *m)
 	wider_pairs_warn(m);
 	encoded_slashes_check(m);
 	closed_methods_note(m);
-	if (m->contract.has_partial_document)
-		undocumented_check_rules(m);
 }
 
 void routes_check(const struct vec *models)
