@@ -11,7 +11,7 @@ bool service_port_is_taken(const struct conf *c, int64_t port)
 	return port == c->http_port || port == GATEWAY_METRICS_PORT;
 }
 
-/* Members must not follow a port that their SharedGateway refuses. */
+/* The port can be invalid if a SharedGateway has never accepted a spec. */
 int64_t service_port_of(const struct inputs *in, const char *gateway)
 {
 	const int64_t port = gateways_spec(in, gateway).service_port;

@@ -96,6 +96,7 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 		.certificate_host = json_get_str(state, "certificateHost"),
 		.unfit = json_get(state, "unfit"),
 		.unserved = json_get(state, "unserved"),
+		.accepted = json_get(state, "accepted"),
 	};
 }
 
@@ -107,6 +108,8 @@ const char *gateways_state_text(const struct inputs *in, const struct gateway_st
 		state->address, state->unfit, state->unserved);
 
 	json_set_str(in->arena, v, "certificateHost", state->certificate_host);
+	if (state->accepted)
+		json_set(in->arena, v, "accepted", json_dup(in->arena, state->accepted));
 	return json_canonical(in->arena, v);
 }
 
@@ -163,8 +166,13 @@ struct api gateways_spec(const struct inputs *in, const char *gateway)
 
 	if (!gateway)
 		return in->api;
+	const struct json *object = world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
+	const struct json *accepted = gateways_state(in, gateway).accepted;
+
+	/* Members must not follow an edit that their gateway has refused, or has not seen yet. */
+	if (accepted && meta_generation(object) > meta_generation(accepted))
+		object = accepted;
 	findings_init(&ignored, in->arena);
-	shared_gateway_decode(in->arena, world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway),
-		&spec, &ignored);
+	shared_gateway_decode(in->arena, object, &spec, &ignored);
 	return spec;
 }

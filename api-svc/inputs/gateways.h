@@ -31,13 +31,15 @@ struct gateway_state {
 	const char *certificate_host; /* see workload/acme.h; may be NULL */
 	const struct json *unfit;     /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
 	const struct json *unserved;  /* by member, a ready pod that cannot load it */
+	const struct json *accepted;  /* the object's last valid spec, with its generation */
 };
 
 /* Fills in->gateways, and reports a missing SharedGateway. */
 void gateways_read(struct inputs *in);
 void gateways_need(const struct inputs *in, struct needs *n);
 
-/* Returns the spec of a SharedGateway, or the API's own if `gateway` is NULL. */
+/* Returns the spec that a SharedGateway has last accepted, or the API's own if `gateway` is NULL.
+ * If it has accepted none, this returns its present spec. */
 struct api gateways_spec(const struct inputs *in, const char *gateway);
 
 struct gateway_state gateways_state(const struct inputs *in, const char *gateway);

@@ -17,6 +17,7 @@
 
 void state_need(const struct inputs *in, struct needs *n)
 {
+	need_child(n, KIND_SECRET, in->ns, names_gateway_state(in->arena, in->name));
 	need_child(n, KIND_SERVICE, in->ns, in->name);
 	/* Without the Service, a Deployment of this name is somebody else's. */
 	if (inputs_own_child(in, KIND_SERVICE))
@@ -31,6 +32,16 @@ static bool pods_weaken_limits(const struct inputs *in)
 		if (pod_weakens_limits(in, r->pod))
 			return true;
 	return false;
+}
+
+static const struct json *accepted_object(const struct inputs *in)
+{
+	const struct json *root = in->world->root;
+
+	if (!inputs_are_valid(in))
+		return gateways_state(in, in->name).accepted;
+	return json_format(in->arena, "{'metadata':{'generation':%l},'spec':%j}",
+		meta_generation(root), json_get(root, "spec"));
 }
 
 void state_apply(struct plan *p, const struct inputs *in, const struct json *unfit)
@@ -50,6 +61,7 @@ void state_apply(struct plan *p, const struct inputs *in, const struct json *unf
 		.certificate_host = acme_or_certificate_host(in, address),
 		.unfit = unfit,
 		.unserved = pod_reports_list_unserved(p, in),
+		.accepted = accepted_object(in),
 	};
 	const char *text = gateways_state_text(in, &state);
 

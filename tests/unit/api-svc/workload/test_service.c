@@ -170,6 +170,36 @@ static void members_follow_the_service_of_their_gateway(void **state UNUSED)
 	served_says(s, "Accepted", "spec.service.port: cannot be set for a member");
 }
 
+static void members_ignore_a_refused_edit_of_their_gateway(void **state UNUSED)
+{
+	static const char *const edits[] = {
+		"'spec':{'service':{'port':80,'redirectHTTP':true}}",
+		"'spec':{'service':{'port':9797}}",
+		"'spec':{'service':{'port':8443},'tlsSecretName':'missing'}",
+		"'spec':{" INTERNAL ",'tlsSecretName':'missing'}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = in_default_mode(sharing_with_member(a));
+
+		served_put(s, "SharedGateway", "team", "'spec':{'service':{'port':443}}");
+		sharing_settle(s);
+		address_assign(s, "team");
+		served_put(s, "SharedGateway", "team", edits[i]);
+		sharing_settle(s);
+		sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "False");
+		served_assert_has(s, served_get(s, KIND_SERVICE, "team"), PORT_443);
+		served_assert_has(s, served_get(s, KIND_SERVICE, "store"), PORT_443);
+		assert_string_equal(first_url(s), "https://192.0.2.1/v1");
+
+		served_put(s, "SharedGateway", "team",
+			"'spec':{'service':{'port':8443,'type':null},'tlsSecretName':null}");
+		sharing_settle(s);
+		assert_string_equal(first_url(s), "https://192.0.2.1:8443/v1");
+	}
+}
+
 static void the_urls_of_an_invalid_member_follow_its_gateway(void **state UNUSED)
 {
 	static const char *const edits[] = {
@@ -234,6 +264,7 @@ int main(void)
 		cmocka_unit_test(urls_follow_the_port_and_the_pods_are_unchanged),
 		cmocka_unit_test(routes_call_the_port_of_the_service),
 		cmocka_unit_test(members_follow_the_service_of_their_gateway),
+		cmocka_unit_test(members_ignore_a_refused_edit_of_their_gateway),
 		cmocka_unit_test(the_urls_of_an_invalid_member_follow_its_gateway),
 		cmocka_unit_test(a_route_keeps_the_port_of_the_service_until_a_move_switches_it),
 	};
