@@ -20,7 +20,7 @@ from pathlib import Path
 import pytest
 
 from support.surroundings import World
-from support.world import PATIENCE, Tokens, make_certificates, name_matches, wait
+from support.world import PATIENCE, Tokens, make_certificates, name_matches, ports, wait
 
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {
@@ -110,6 +110,7 @@ def world(request, job, keys):
     made = World(Path(request.config.getoption("build")).resolve(), folder, tokens)
     yield made
     made.stop()
+    ports.return_all()
     if request.session.testsfailed == failures:
         shutil.rmtree(folder)
 

@@ -68,13 +68,14 @@ def paused(pid):
 
 
 class Ports:
-    """A port is often bound long after it was chosen. So a process leases blocks of ports and gives out each port once. The lease is an
+    """A port is often bound long after it was chosen. So a process leases blocks of ports and gives out each port to one test file at a time. The lease is an
     abstract socket, which the kernel releases with the process: other workers and runs on this machine lease other blocks. Outgoing connections
     and other tests use ports above all blocks. The local cluster, which may start meanwhile, uses fixed ports below them (up to 10259)."""
     FIRST, EACH, BLOCKS = 10300, 100, 47
+    RESTING = 300  # so many ports are returned before the first of them is used again
 
     def __init__(self):
-        self.left, self.leases = [], []
+        self.left, self.given, self.returned, self.leases = [], [], [], []
 
     def lease(self):
         for block in range(self.BLOCKS):
@@ -92,13 +93,20 @@ class Ports:
 
     def take(self):
         while True:
-            if not self.left:
+            if not self.left and len(self.returned) > self.RESTING:
+                self.left = [self.returned.pop(0)]
+            elif not self.left:
                 self.lease()
             port = self.left.pop()
+            self.given.append(port)
             with socket.socket() as s, contextlib.suppress(OSError):
                 s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                 s.bind(("127.0.0.1", port))
                 return port
+
+    def return_all(self):
+        self.returned += self.given
+        self.given = []
 
 
 ports = Ports()
