@@ -3,13 +3,12 @@
 import json
 
 import pytest
-
-from permissions.routes import OPEN, expect, route, serve, staff, stage
 from support.backend import Backend
 from support.calls import call
 from support.pod import Pod
 from support.route_lists import STUB
 from support.shared import DEDICATED_AND_MEMBER
+from support.staff_routes import OPEN, expect, route, serve, staff, stage
 from support.traffic import url
 from support.world import running
 

@@ -3,52 +3,15 @@
 import json
 
 import pytest
-
 from support.authorization import Service
 from support.backend import Backend
-from support.calls import bearer, call, head_of
+from support.calls import call
 from support.pod import Pod
-from support.route_lists import STUB, jwt_securities, route_lists_run
-from support.shared import DEDICATED_AND_MEMBER, serve_either
-from support.traffic import daily, say, url
+from support.route_lists import STUB, route_lists_run
+from support.shared import DEDICATED_AND_MEMBER
+from support.staff_routes import OPEN, expect, route, serve, staff, stage
+from support.traffic import say, url
 from support.world import running
-
-OPEN = {"open": True}
-
-
-def stage(world, *routes, **fields):
-    return {
-        "version": 9,
-        "securities": jwt_securities(world, "staff"),
-        "policies": {"resourcePolicies": [{"three": daily(3)}]},
-        "api": {"security": ["staff"], "backends": [{"url": url(world.backend.port)}], "routes": routes} | fields,
-    }
-
-
-def serve(world, *routes, is_member=False, document=STUB, **fields):
-    return serve_either(world, is_member, document, stage(world, *routes, **fields))
-
-
-def route(path, *methods, **settings):
-    return {"path": path} | ({"methods": methods} if methods else {}) | settings
-
-
-def staff(world, **claims):
-    return bearer(world, "login", aud="staff", sub="ann", **claims)
-
-
-def expect(gateway, rows, headers=None):
-    """Each row is a method and a path, and the status. Both protocols must give it."""
-    for request, status in rows.items():
-        method, path = request.split()
-        options = [
-            "-I" if method == "HEAD" else f"-X{method}",
-            *(f"-H{name}: {value}" for name, value in (headers or {}).items()),
-        ]
-        assert (call(gateway, path, headers, method).status, head_of(gateway, "--http2", path, *options)[0]) == (
-            status,
-            status,
-        ), request
 
 
 def target(gateway, path):

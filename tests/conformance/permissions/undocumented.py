@@ -3,13 +3,12 @@
 import json
 
 import pytest
-
-from permissions.routes import OPEN, expect, route, staff, stage
 from support.calls import call
 from support.partial_documents import partial_documents_run
 from support.pod import Pod
 from support.route_lists import STUB
 from support.shared import DEDICATED_AND_MEMBER, serve_either
+from support.staff_routes import OPEN, expect, route, staff, stage
 
 JSON = {"Content-Type": "application/json"}
 ORDER = {"content": {"application/json": {"schema": {"type": "object", "required": ["sku"]}}}}

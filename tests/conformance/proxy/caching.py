@@ -3,11 +3,10 @@
 import contextlib
 
 import pytest
-
-from proxy.levels import PROTOCOLS, SAY, backends, is_cached, policy, signed
 from support.calls import call, head_of
 from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, SharedPod, serve_either
+from support.shop import PROTOCOLS, SAY, backends, is_cached, policy, signed
 from support.world import wait
 
 STUB = {

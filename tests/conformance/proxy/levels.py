@@ -3,16 +3,15 @@
 import json
 
 import pytest
-
 from support.backend import Backend
 from support.calls import call, head_of
 from support.edits import OPEN
 from support.mcp_tools import rpc, use
 from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, SharedPod
+from support.shop import PROTOCOLS, SAY, backends, is_cached, policy, signed
 from support.world import CLAIMS, running
 
-PROTOCOLS = "--http1.1", "--http2"
 TENANT = {"name": "X-Tenant", "in": "header", "schema": {"type": "string"}}
 DOCUMENT = {
     "openapi": "3.0.0",
@@ -28,15 +27,6 @@ DOCUMENT = {
         "/files/special/{name}": {"get": OPEN},
     },
 }
-SAY = "/shop/files/special/say"
-
-
-def backends(backend):
-    return [{"url": f"http://127.0.0.1:{backend.port}"}]
-
-
-def policy(**parts):
-    return {"apiPolicies": [{"name": "company"} | parts]}
 
 
 def serve(world, is_member, backend=None, document=DOCUMENT):
@@ -54,10 +44,6 @@ def serve(world, is_member, backend=None, document=DOCUMENT):
         return shared.gateway.start(), lambda **fields: shared.add("shop", document, conf(fields))
     pod = Pod(world, document, conf({}), GATEWAY_WORKERS="1")
     return pod.gateway.start(), lambda **fields: pod.edit(**conf(fields))
-
-
-def signed(world):
-    return {"Authorization": "Bearer " + world.tokens.get("")}
 
 
 def received(gateway, path, headers=None):
@@ -228,13 +214,6 @@ def a_caller_cannot_supply_a_header_that_another_operation_takes_from_a_claim(wo
         )
         assert "x-tenant" not in received(gateway, "/open", caller) and second.requests == 1
     return gateway
-
-
-def is_cached(gateway, path, protocol="--http1.1"):
-    """Returns whether the second of two calls is served from the cache."""
-    assert head_of(gateway, protocol, path)[0] == 200
-    gateway.wait_until_idle()
-    return "Age" in head_of(gateway, protocol, path)[1]
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
