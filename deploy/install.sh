@@ -47,8 +47,12 @@ keep_pod_security() {
 
 upgrades=$("$kubectl" get configmap controller-config -n wso2-system --ignore-not-found -o name)
 apply crds
-"$kubectl" wait --for=condition=Established --timeout=60s crd/apis.wso2.com crd/targetendpoints.wso2.com crd/securities.wso2.com crd/ratelimitings.wso2.com \
-	crd/portalapis.wso2.com crd/portalapplications.wso2.com crd/eventsubscribers.wso2.com crd/apipolicies.wso2.com crd/sharedgateways.wso2.com >/dev/null
+crds_await() {
+	"$kubectl" wait --for=condition=Established --timeout=60s crd/apis.wso2.com crd/targetendpoints.wso2.com crd/securities.wso2.com crd/ratelimitings.wso2.com \
+		crd/portalapis.wso2.com crd/portalapplications.wso2.com crd/eventsubscribers.wso2.com crd/apipolicies.wso2.com crd/sharedgateways.wso2.com >/dev/null
+}
+# kubectl wait fails at once for a CRD that has no conditions yet.
+crds_await 2>/dev/null || { sleep 2 && crds_await; }
 binder=$("$kubectl" get clusterrole/apim-binder clusterrolebinding/apim-binder --ignore-not-found -o name)
 if [[ -n ${NO_BINDER:-} || ( -n $binder && $binder != *clusterrolebinding* ) ]]; then
 	"$kubectl" delete --ignore-not-found -f "$out/controller-artifacts/30-binder.yaml"

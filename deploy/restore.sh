@@ -152,7 +152,9 @@ definitions_restore() {
 	compare definitions 'select(.live | . == null or is_unfinished).saved' >"$tmp/new-definitions"
 	write new-definitions 'select(.live | not) | .saved | manifest' create
 	managers_restore new-definitions
-	kubectl wait --for=condition=Established --timeout=2m -f "$tmp/definitions" >/dev/null
+	local await=(kubectl wait --for=condition=Established --timeout=2m -f "$tmp/definitions")
+	# kubectl wait fails at once for a CRD that has no conditions yet.
+	"${await[@]}" >/dev/null 2>&1 || { sleep 2 && "${await[@]}" >/dev/null; }
 }
 
 # Sorts the records of the chosen namespaces' base paths into `claims`, and `lost-claims` for those that others have taken since.

@@ -51,12 +51,12 @@ install() {
 	traefik)
 		"$LOCAL/counterparts.sh" gateway-api
 		apply "$REPO/build/tools/gateway-api/"
-		"$kubectl" wait --for=condition=Established -f "$REPO/build/tools/gateway-api/" --timeout=60s >/dev/null
+		wait_for 60 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s -f "$REPO/build/tools/gateway-api/"
 		;;
 	ingress)
 		module=$(module_dir github.com/projectcontour/contour)/examples/contour
 		apply "$module/00-common.yaml" -f "$module/01-crds.yaml" -f "$module/02-rbac.yaml" -f "$module/02-role-contour.yaml"
-		"$kubectl" wait --for=condition=Established crd/httpproxies.projectcontour.io --timeout=30s >/dev/null
+		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s crd/httpproxies.projectcontour.io
 		;;
 	esac
 	render "$1" | apply -
@@ -73,7 +73,7 @@ await() {
 	ingress) rolled_out projectcontour contour ;;
 	traefik) rolled_out traefik traefik ;;
 	loadbalancer)
-		"$kubectl" wait --for=condition=Established crd/ipaddresspools.metallb.io --timeout=30s >/dev/null
+		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s crd/ipaddresspools.metallb.io
 		render address-pool | apply -
 		rolled_out metallb-system controller
 		;;

@@ -127,7 +127,7 @@ test_5_self_healing_finds_nothing_that_the_operator_has_changed() {
 argocd_install() {
 	k create namespace argocd &&
 		k create -n argocd -f "$argocd/manifests" &&
-		k wait --for=condition=Established crd --all --timeout="${PATIENCE}s" &&
+		crds_await crd --all &&
 		k patch secret argocd-secret -n argocd -p '{"stringData": {"server.secretkey": "unused"}}' &&
 		k create -n argocd -f - <<<'{"apiVersion": "argoproj.io/v1alpha1", "kind": "AppProject", "metadata": {"name": "default"}, "spec": {"sourceRepos": ["*"],
 			"destinations": [{"server": "*", "namespace": "*"}], "clusterResourceWhitelist": [{"group": "*", "kind": "*"}]}}' &&

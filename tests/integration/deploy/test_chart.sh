@@ -103,7 +103,7 @@ install_earlier() {
 	helm install apim "$TMP/earlier" -n wso2-system --create-namespace &&
 		k create -f "$(definition github.com/prometheus-operator/prometheus-operator example/prometheus-operator-crd/monitoring.coreos.com_podmonitors.yaml)" \
 			-f build/tools/gateway-api/gateway.networking.k8s.io_httproutes.yaml -f build/tools/gateway-api/gateway.networking.k8s.io_backendtlspolicies.yaml &&
-		k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all &&
+		crds_await crd --all &&
 		sed '/^---/,$d' deploy/controller-configs/default_security_cr.yaml | k apply -f -
 }
 

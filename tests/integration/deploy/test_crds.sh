@@ -35,7 +35,7 @@ old_definition() { # KIND PLURAL SINGULAR
 		    subresources: {status: {}}
 		    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
 	END
-	k wait --for=condition=Established crd "$2.wso2.com" --timeout="${PATIENCE}s"
+	crds_await crd "$2.wso2.com"
 	as_of_v1beta1 "$2.wso2.com"
 	eventually keeps_unknown_fields "$2.wso2.com"
 }
@@ -50,7 +50,7 @@ test_definitions_of_version_1_are_replaced_and_their_objects_stay() {
 		 spec: {definition: {swaggerConfigmapNames: [petstore-swagger], type: swagger}, replicas: 1, mode: privateJet}}
 	END
 	k apply -f deploy/crds
-	k wait --for=condition=Established crd --all --timeout="${PATIENCE}s"
+	crds_await crd --all
 	fails keeps_unknown_fields apis.wso2.com
 	same privateJet "$(k get api petstore -o 'jsonpath={.spec.mode}')"
 }

@@ -393,6 +393,6 @@ test_install_remembers_that_administrators_bind() { # full (features): it instal
 }
 
 kubectl apply -f deploy/crds/ >/dev/null && kubectl apply -f deploy/controller-artifacts/00-namespace.yaml >/dev/null || exit 1
-kubectl wait --for=condition=Established --timeout="${PATIENCE}s" "${kinds[@]/#/crd/}" >/dev/null || exit 1
+crds_await "${kinds[@]/#/crd/}" >/dev/null || exit 1
 kubectl apply -f deploy/controller-artifacts/ >/dev/null 2>&1 || exit 1
 run_tests

@@ -18,7 +18,7 @@ says() { # STATUS KIND CASE
 test_1_what_nobody_has_looked_at_is_in_progress() {
 	local kind
 	kubectl create -f deploy/crds
-	kubectl wait --for=condition=Established crd --all --timeout="${PATIENCE}s"
+	crds_await crd --all
 	kubectl apply -f - <<-END
 		{apiVersion: v1, kind: List, items: [
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: new}, spec: {definition: {configmapName: new}, replicas: 1}},

@@ -20,7 +20,7 @@ test_1_the_values_for_production_render() {
 
 test_2_the_examples_of_the_readme_apply() {
 	helm install apim "$chart" --set registry.address=r.example,config.hpaMaxReplicas=7
-	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	crds_await crd --all
 	block README.md 'routes:' | kubectl apply -f -
 	block README.md 'definition:' >"$TMP/orders.yaml"
 	echo '{}' >"$TMP/openapi.json"
@@ -71,7 +71,7 @@ test_6_helm_3_restores_a_backup_and_still_upgrades() {
 	PATH=$TREE/build/tools/helm3/bin:$PATH
 	[[ $(helm version --short) == v3.* ]]
 	helm install apim "$chart" --set registry.address=r.example
-	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	crds_await crd --all
 	block docs/backup.md 'helm install' | restores_and_upgrades . 11
 }
 

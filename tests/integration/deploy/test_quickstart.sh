@@ -85,7 +85,7 @@ test_the_images_must_fit_the_nodes() {
 test_another_installation_is_left_alone() {
 	trap 'kubectl delete crd/apis.wso2.com' EXIT
 	kubectl create -f deploy/crds/apis.yaml
-	kubectl wait --for condition=Established crd/apis.wso2.com
+	crds_await crd/apis.wso2.com
 	refuses CustomResourceDefinition/apis.wso2.com --yes
 	kubectl annotate crd/apis.wso2.com meta.helm.sh/release-name=apim meta.helm.sh/release-namespace=default
 	refuses CustomResourceDefinition/apis.wso2.com --yes --uninstall

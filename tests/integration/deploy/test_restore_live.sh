@@ -148,7 +148,7 @@ test_9b_the_former_address_of_a_load_balancer_is_printed_with_its_remedy() {
 
 set_up() {
 	k create -f deploy/crds
-	k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	crds_await crd --all
 	for name in wso2-system shop; do k create namespace "$name"; done
 	k apply -f deploy/admission -f deploy/controller-configs/network_policy.yaml
 	k apply -n shop -f deploy/team/network-policies.yaml

@@ -21,7 +21,7 @@ start() {
 
 give_work() {
 	kubectl create -f deploy/crds
-	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	crds_await crd --all
 	kubectl create namespace wso2-system
 	kubectl apply -f deploy/controller-configs
 	kubectl patch configmap controller-config -n wso2-system -p '{"data": {"trustSampleCertificate": "true"}}'

@@ -52,7 +52,7 @@ registry_dies() {
 }
 
 k create -f deploy/crds >/dev/null
-k wait --for=condition=Established crd --all --timeout="${PATIENCE}s" >/dev/null
+crds_await crd --all >/dev/null
 k create namespace wso2-system >/dev/null
 k apply -f deploy/controller-configs >/dev/null
 k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"allowLoopbackRegistry\":\"true\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null

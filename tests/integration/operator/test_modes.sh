@@ -82,7 +82,7 @@ test_4_a_changed_mode_removes_what_the_old_one_made() {
 
 test_5_routes_follow_when_their_kind_comes() {
 	k apply -f "$route_kind"
-	k wait --for=condition=Established --timeout="${PATIENCE}s" crd/routes.route.openshift.io
+	crds_await crd/routes.route.openshift.io
 	configure route-configs tlsTermination=edge routeHost=api.example.com
 	eventually exists route api-operator-route-moving-moving
 	is route api-operator-route-moving-moving '{.spec.host} {.spec.path} {.spec.to.name} {.spec.port.targetPort} {.spec.tls.termination}' 'api.example.com /moving moving http edge'
@@ -193,7 +193,7 @@ test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
 	done
 	k create namespace golden
 	k apply -f tests/e2e/crds/knative-services.yaml
-	k wait --for=condition=Established --timeout="${PATIENCE}s" crd/services.serving.knative.dev
+	crds_await crd/services.serving.knative.dev
 	k create --dry-run=server --validate=strict -f "$TMP/golden" >"$TMP/accepted"
 	same "$(jq -s length "$TMP"/golden/*)" "$(wc -l <"$TMP/accepted")"
 }
@@ -214,7 +214,7 @@ install_operator
 {
 	k apply -f "$istio_kinds" -f tests/data/crds/healthcheckpolicies.yaml &&
 		k create --filename=build/tools/gateway-api/gateway.networking.k8s.io_{gateways,httproutes,backendtlspolicies,referencegrants}.yaml &&
-		k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+		crds_await crd --all
 } >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 start_bus
 for service in watcher api-svc; do start_service "$service"; done

@@ -28,7 +28,7 @@ test_1_an_api_runs_while_the_crd_is_missing() {
 
 test_2_a_policy_is_reported_and_then_enforced() {
 	k apply -f deploy/crds/apipolicies.yaml
-	k wait --for=condition=Established --timeout="${PATIENCE}s" crd/apipolicies.wso2.com
+	crds_await crd/apipolicies.wso2.com
 	eventually policy '{namespaces: ["team-*"], mode: report, defaults: {errors: problem}}'
 	eventually applied True ReportOnly
 	changes '["errors: problem"]'

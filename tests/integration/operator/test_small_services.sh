@@ -28,7 +28,7 @@ has_no_policy() { ! has_policy "$1"; }
 versions() { k get securities,ratelimitings,targetendpoints,configmaps,secrets,deployments,services,hpa -o 'jsonpath={range .items[*]}{.kind}/{.metadata.name} {.metadata.resourceVersion}{"\n"}{end}'; }
 
 k create -f deploy/crds >/dev/null
-k wait --for=condition=Established crd --all --timeout="${PATIENCE}s" >/dev/null
+crds_await crd --all >/dev/null
 k create namespace wso2-system >/dev/null
 for service in "${services[@]}"; do
 	NATS_USER='' LISTEN_PORT=-1 POD_NAME=$service-0 setpriv --pdeathsig KILL -- "$bin/$service" >"$TMP/$service.out" 2>&1 &

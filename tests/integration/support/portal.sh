@@ -7,7 +7,7 @@ bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
 k() { kubectl "$@"; }
 
 {
-	k apply -f deploy/crds/ && k wait --for=condition=Established --timeout="${PATIENCE}s" crd/portalapis.wso2.com crd/portalapplications.wso2.com
+	k apply -f deploy/crds/ && crds_await crd/portalapis.wso2.com crd/portalapplications.wso2.com
 	k create namespace wso2 && k create namespace wso2-system
 } >"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 

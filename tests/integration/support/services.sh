@@ -54,7 +54,7 @@ start_service() {
 
 install_operator() {
 	{
-		k apply -f deploy/crds/ && k wait --for=condition=Established --timeout="${PATIENCE}s" crd/apis.wso2.com
+		k apply -f deploy/crds/ && crds_await crd/apis.wso2.com
 		k apply -f deploy/controller-artifacts/00-namespace.yaml && k apply -f deploy/controller-artifacts/
 	} >"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 }

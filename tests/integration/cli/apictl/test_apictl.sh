@@ -368,7 +368,7 @@ test_a_cluster_without_the_kinds_is_told_how_to_get_them() {
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml" >"$TMP/said" 2>&1 || rc=$?
 	# Before anything can fail: the other tests need it.
 	k apply -f deploy/crds/
-	k wait --for=condition=Established --timeout="${PATIENCE}s" crd/apis.wso2.com
+	crds_await crd/apis.wso2.com
 	same 1 "$rc"
 	cat "$TMP/said"
 	grep -q 'kubectl apply -f deploy/crds/' "$TMP/said"
@@ -448,5 +448,5 @@ test_two_at_once_make_the_passwords_once() {
 }
 
 kubectl apply -f deploy/crds/ >/dev/null || exit 1
-kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd/apis.wso2.com >/dev/null || exit 1
+crds_await crd/apis.wso2.com >/dev/null || exit 1
 run_tests

@@ -116,7 +116,7 @@ echo "$KUBERNETES_EXEC_INFO" | tee -a "$HOME/info" | jq "{apiVersion, kind, stat
 END
 chmod +x "$TMP/plugin"
 {
-	kubectl apply -f deploy/crds/apis.yaml && kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd/apis.wso2.com &&
+	kubectl apply -f deploy/crds/apis.yaml && crds_await crd/apis.wso2.com &&
 		kubectl apply -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: x}, replicas: 1}}'
 } >/dev/null || exit 1
 export KUBECONFIG=$TMP/config
