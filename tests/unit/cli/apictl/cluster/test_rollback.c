@@ -606,6 +606,28 @@ static void a_rollback_leaves_no_guarded_operation_to_a_route(void **state UNUSE
 	}
 }
 
+static void a_rollback_opens_no_hidden_or_secured_operation(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		/* the spec of the release that adds the operation, and what the route lacks */
+		{ "{'routes':[{'path':'/*','undocumented':true,'open':true}]}",
+			"lacks the credentials" },
+		{ "{'routes':[" REST
+		  "],'operations':[{'match':'new','optional':true,'hidden':true}]}",
+			"lacks the setting hidden" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, i % 2);
+		release(REFUND, cases[i][0]);
+		assert_false(roll_back());
+		assert_error(cases[i][1]);
+		assert_null(pinned());
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -622,6 +644,7 @@ int main(void)
 		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
 		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
 		cmocka_unit_test(a_rollback_leaves_no_guarded_operation_to_a_route),
+		cmocka_unit_test(a_rollback_opens_no_hidden_or_secured_operation),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
 		cmocka_unit_test(a_dry_run_finds_an_image_that_predates_routes),
