@@ -59,6 +59,7 @@ struct toolkit_diagnostic {
 	size_t line;	      /* from 1; 0 unknown */
 	const char *path;     /* "paths./products.get.security"; "" for the document as a whole */
 	const char *message;  /* what is wrong, what is expected */
+	bool refuses_edits;   /* an error in an edit, and a warning in an accepted revision */
 };
 
 /* Zero-initialised is empty. */
@@ -214,6 +215,9 @@ struct toolkit_inputs {
 	/* The API's fields that are settings, as its spec has them: {"basePath": "/orders", …}.
 	 * They replace the extensions of all documents. NULL: none. */
 	const struct json *fields;
+	/* The inputs are no edit: some release has accepted them. Errors that are newer than that
+	 * release are then warnings, and the contract refuses the calls that are in doubt. */
+	bool is_accepted_revision;
 	int stage_version; /* see compiler/conf.h; 0 counts as 1 */
 };
 

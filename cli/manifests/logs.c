@@ -32,7 +32,7 @@ static void candidates_add(
 	const struct toolkit_inputs *in = &v->inputs;
 
 	for (size_t i = 0; i < in->n_documents; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], in->fields, ret);
+		struct model *m = openapi_read(a, &in->documents[i], in, ret);
 		const char *name = basename(in->documents[i].name);
 		struct candidate *c = arena_alloc(a, sizeof(*c));
 

@@ -203,6 +203,7 @@ static bool read_inputs(
 		size_t n;
 		const char *text = file_read(a, o->bundle, BUNDLE_MAX_BYTES, &n, err);
 
+		ret->is_accepted_revision = true; /* only the operator judges edits */
 		return text && (bundle_read(a, text, ret, err) || err_wrap(err, "%s", o->bundle));
 	}
 	return read_documents(a, o, ret, err) && read_scripts(a, o->swagger, ret, err);

@@ -468,8 +468,7 @@ static void read_documents(struct compiler *k)
 		return;
 	}
 	for (size_t i = 0; i < k->in->n_documents; i++) {
-		struct model *m =
-			openapi_read(k->a, &k->in->documents[i], k->in->fields, k->diagnostics);
+		struct model *m = openapi_read(k->a, &k->in->documents[i], k->in, k->diagnostics);
 
 		if (m)
 			vec_add(k->a, &k->models, m);
@@ -482,7 +481,10 @@ struct contract *toolkit_compile(
 	struct compiler k = { .a = a, .in = in, .diagnostics = ret };
 	struct contract *c;
 
-	k.whole = (struct reader){ .a = a, .diagnostics = ret, .document = "" };
+	k.whole = (struct reader){ .a = a,
+		.diagnostics = ret,
+		.document = "",
+		.is_accepted_revision = in->is_accepted_revision };
 	read_documents(&k);
 	compile_check_fields(&k.whole, &k.models);
 	compile_check_models(&k.whole, &k.models);

@@ -95,11 +95,13 @@ static struct trial trial_run(
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct toolkit_diagnostics found = { 0 };
 	struct reader whole = { .a = scratch, .diagnostics = &found, .document = "" };
+	/* The same defaults must apply before and after the revision is accepted. */
+	const struct toolkit_inputs accepted = { .fields = fields, .is_accepted_revision = true };
 	struct vec models = { 0 };
 	struct trial t = { 0 };
 
 	for (size_t i = 0; i < in->n_documents && i < TOOLKIT_MAX_DOCUMENTS; i++) {
-		struct model *m = openapi_read(scratch, &in->documents[i], fields, &found);
+		struct model *m = openapi_read(scratch, &in->documents[i], &accepted, &found);
 
 		if (!m)
 			continue;

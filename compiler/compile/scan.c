@@ -176,16 +176,20 @@ static void add_model(
 
 static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
-	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
+	struct reader whole = { .a = a,
+		.diagnostics = &ret->diagnostics,
+		.document = "",
+		.is_accepted_revision = in->is_accepted_revision };
 	const size_t n = in->n_documents;
 	struct vec models = { 0 }, skipped = { 0 };
-	const struct json *fields = defaults_settle(a, in, &skipped);
+	struct toolkit_inputs settled = *in;
 	struct found f = { 0 };
 
+	settled.fields = defaults_settle(a, in, &skipped);
 	*ret = (struct toolkit_scan){ 0 };
 	ret->documents = arena_alloc(a, (n + 1) * sizeof(*ret->documents));
 	for (size_t i = 0; i < n && i < TOOLKIT_MAX_DOCUMENTS; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], fields, &ret->diagnostics);
+		struct model *m = openapi_read(a, &in->documents[i], &settled, &ret->diagnostics);
 
 		if (!m)
 			continue;
@@ -199,8 +203,8 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 			undocumented_check_rules(m);
 	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
 		ret->default_security = policy_apply_default_security(models.at[0]);
-	ret->fields = descriptions_export(
-		&whole, policy_export(a, rules_resolve(a, fields, &models), &models, ret), &models);
+	ret->fields = descriptions_export(&whole,
+		policy_export(a, rules_resolve(a, settled.fields, &models), &models, ret), &models);
 	vec_foreach (struct toolkit_change *, c, &skipped)
 		vec_add(a, &ret->changes, c);
 	ret->securities = names(a, &f.securities);
@@ -223,7 +227,10 @@ void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolk
 void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
-	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
+	struct reader whole = { .a = a,
+		.diagnostics = &ret->diagnostics,
+		.document = "",
+		.is_accepted_revision = in->is_accepted_revision };
 	struct vec models = scan(a, in, ret);
 
 	compile_check_models(&whole, &models);

@@ -413,7 +413,7 @@ static struct vec models_read(
 	struct vec models = { 0 };
 
 	for (size_t i = 0; i < in->n_documents; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], in->fields, ret);
+		struct model *m = openapi_read(a, &in->documents[i], in, ret);
 
 		if (m)
 			vec_add(a, &models, m);
@@ -462,8 +462,8 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 void toolkit_diff_release(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, size_t max_bytes, struct toolkit_diagnostics *ret)
 {
-	struct model *old = openapi_read(a, before->documents, before->fields, ret);
-	struct model *fresh = openapi_read(a, after->documents, after->fields, ret);
+	struct model *old = openapi_read(a, before->documents, before, ret);
+	struct model *fresh = openapi_read(a, after->documents, after, ret);
 	struct diff d = { .a = a, .before = before, .after = after };
 	const bool are_valid = old && fresh && ret->errors == 0;
 

@@ -30,10 +30,11 @@ struct change {
 static struct release release_read(struct arena *a, const struct toolkit_inputs *in)
 {
 	struct toolkit_diagnostics *ignored = arena_alloc(a, sizeof(*ignored));
-	struct release r = { in, .model = openapi_read(a, in->documents, in->fields, ignored) };
+	struct release r = { in, .model = openapi_read(a, in->documents, in, ignored) };
 
 	if (in->documents->original)
-		r.original = openapi_read(a, in->documents->original, NULL, ignored);
+		r.original = openapi_read(
+			a, in->documents->original, &(struct toolkit_inputs){ 0 }, ignored);
 	if (r.original)
 		r.original_paths = model_paths_by_shape(a, r.original);
 	return r;

@@ -33,10 +33,11 @@ static void operation_add(struct release *r, struct model *m, const struct model
 bool release_read(struct arena *a, const struct toolkit_inputs *in, struct release *ret)
 {
 	struct toolkit_diagnostics found = { 0 };
-	const struct json *fields = defaults_settle(a, in, &(struct vec){ 0 });
+	struct toolkit_inputs settled = *in;
 
+	settled.fields = defaults_settle(a, in, &(struct vec){ 0 });
 	for (size_t i = 0; i < in->n_documents; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], fields, &found);
+		struct model *m = openapi_read(a, &in->documents[i], &settled, &found);
 
 		if (!m || !m->base_path)
 			return false;

@@ -280,14 +280,17 @@ static void root_check_fields(struct reader *r, struct place root)
 }
 
 struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
-	const struct json *fields, struct toolkit_diagnostics *diagnostics)
+	const struct toolkit_inputs *in, struct toolkit_diagnostics *diagnostics)
 {
 	struct model *m = arena_alloc(a, sizeof(*m));
 	struct toolkit_document parsed = *d;
 	struct reader *r = &m->reader;
 	struct place root = { .path = "" };
 
-	*r = (struct reader){ .a = a, .diagnostics = diagnostics, .document = d->name };
+	*r = (struct reader){ .a = a,
+		.diagnostics = diagnostics,
+		.document = d->name,
+		.is_accepted_revision = in->is_accepted_revision };
 	if (!openapi_parse(r, &parsed))
 		return NULL;
 	root.at = r->root;
@@ -299,7 +302,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	if (!read_kind(r, root))
 		return NULL;
 	extensions_attach(m);
-	m->fields = (struct place){ .path = "spec", .at = fields, .is_field = true };
+	m->fields = (struct place){ .path = "spec", .at = in->fields, .is_field = true };
 	identity_read(m, place_get(r, root, "info"));
 	m->mode = json_get_str(root.at, "x-wso2-mode");
 	m->base_path = read_base_path(r, m, root);

@@ -192,8 +192,7 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 	if (q->method)
 		call_route(a, c, q, &call);
 	for (size_t i = 0; i < in->n_documents; i++) {
-		struct explained x = { .m = openapi_read(
-					       a, &in->documents[i], in->fields, &repeated),
+		struct explained x = { .m = openapi_read(a, &in->documents[i], in, &repeated),
 			.settings = &in->settings,
 			.limits = q->limits,
 			.contract = c,

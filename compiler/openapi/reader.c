@@ -80,6 +80,27 @@ void reader_warn(struct reader *r, const char *code, struct place p, const char 
 	va_end(ap);
 }
 
+void reader_refuse_edit(struct reader *r, const char *code, struct place p, const char *consequence,
+	const char *fmt, ...)
+{
+	const struct vec *list = &r->diagnostics->list;
+	const size_t before = list->n;
+	va_list ap;
+
+	va_start(ap, fmt);
+	add(r, r->is_accepted_revision || r->only_warns ? TOOLKIT_WARNING : TOOLKIT_ERROR, code, p,
+		fmt, ap);
+	va_end(ap);
+	if (list->n == before)
+		return;
+	struct toolkit_diagnostic *d = list->at[before];
+
+	d->refuses_edits = true;
+	if (r->is_accepted_revision)
+		d->message = arena_printf(
+			r->a, "%s; until then, %s", d->message, one_line(r->a, consequence));
+}
+
 void reader_note(struct reader *r, struct place p, const char *text)
 {
 	struct vec *notes = &r->diagnostics->notes;

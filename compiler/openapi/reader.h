@@ -25,9 +25,10 @@ struct reader {
 	const struct yaml_lines *lines;
 	struct reference_index *index; /* see reference.h; NULL until it is needed */
 	bool swagger2;
-	bool only_warns;	/* errors count as warnings */
-	bool is_after_policies; /* the value is merged, so it may name objects of APIPolicies */
-	bool has_query;		/* the document is OpenAPI 3.2, which has the QUERY method */
+	bool only_warns;	   /* errors count as warnings */
+	bool is_accepted_revision; /* as in struct toolkit_inputs */
+	bool is_after_policies;	   /* the value is merged, so it may name objects of APIPolicies */
+	bool has_query;		   /* the document is OpenAPI 3.2, which has the QUERY method */
 };
 
 struct place {
@@ -44,6 +45,12 @@ bool reader_refuse(struct reader *r, const char *code, struct place p, const cha
 	PRINTF_LIKE(4, 5);
 void reader_warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 	PRINTF_LIKE(4, 5);
+
+/* Reports a fault that earlier releases accepted. In an edit it is an error. In an accepted
+ * revision it is a warning that ends with `consequence`, such as "the gateway refuses the calls of
+ * GET /a". The caller must make that true, and must leave the model fit to be compiled. */
+void reader_refuse_edit(struct reader *r, const char *code, struct place p, const char *consequence,
+	const char *fmt, ...) PRINTF_LIKE(5, 6);
 
 /* Adds a note about the document or field at p. Unlike a warning, a note fails no strict check. */
 void reader_note(struct reader *r, struct place p, const char *text);

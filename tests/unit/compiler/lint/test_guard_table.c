@@ -163,7 +163,7 @@ static struct side *sides_build(
 	c = contract_load(a, text, strlen(text), &err);
 	assert_non_null(c);
 	for (size_t d = 0; d < in.n_documents; d++) {
-		struct model *m = openapi_read(a, &in.documents[d], in.fields, &found);
+		struct model *m = openapi_read(a, &in.documents[d], &in, &found);
 
 		vec_foreach (const struct model_path *, p, &m->paths) {
 			const size_t i = strtoul(p->template + 1, NULL, 10);

@@ -13,7 +13,7 @@ static const struct model_operation *operation_read(
 	struct arena *a, const char *text, struct toolkit_diagnostics *ret)
 {
 	const struct toolkit_document d = { .name = "a.yaml", .text = text, .n = strlen(text) };
-	const struct model *m = openapi_read(a, &d, NULL, ret);
+	const struct model *m = openapi_read(a, &d, &(struct toolkit_inputs){ 0 }, ret);
 	const struct model_path *path = m->paths.at[0];
 
 	return path->operations.at[0];

@@ -73,7 +73,8 @@ static void sources_check(unsigned int combination)
 		v[2], v[0], v[3], v[1], v[4]));
 
 	toolkit_scan(a, &(struct toolkit_inputs){ &document, 1, .fields = fields }, &scan);
-	const struct model *m = openapi_read(a, &document, scan.fields, &scan.diagnostics);
+	const struct model *m = openapi_read(
+		a, &document, &(struct toolkit_inputs){ .fields = scan.fields }, &scan.diagnostics);
 	const struct contract_authorization *service = m->contract.authorization;
 
 	assert_int_equal(scan.diagnostics.errors, 0);

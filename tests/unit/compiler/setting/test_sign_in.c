@@ -37,8 +37,9 @@ static struct result result_of(struct arena *a, const char *operation, const cha
 			x->severity == TOOLKIT_ERROR ? "error" : "warning", x->code, x->message);
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		messages = arena_printf(a, "%snote %s\n", messages, note);
-	const struct model_path *path =
-		openapi_read(a, &d, scan.fields, &scan.diagnostics)->paths.at[0];
+	const struct model_path *path = openapi_read(
+		a, &d, &(struct toolkit_inputs){ .fields = scan.fields }, &scan.diagnostics)
+						->paths.at[0];
 
 	return (struct result){ path->operations.at[0], messages, scan.need.version };
 }
