@@ -278,7 +278,7 @@ static void a_diagnostic_reads_like_a_compilers(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct toolkit_diagnostic d = { TOOLKIT_ERROR, "X", "a.yaml", NULL, 12, "paths./a.get",
-		"wrong" };
+		.message = "wrong" };
 
 	(void)state;
 	assert_string_equal(toolkit_diagnostic_text(a, &d), "a.yaml:12: paths./a.get: wrong");
