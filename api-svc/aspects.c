@@ -7,9 +7,9 @@
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/expose/reach.h"
 #include "api-svc/follow/follow.h"
-#include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
 #include "api-svc/image/pull_secret.h"
+#include "api-svc/image/request.h"
 #include "api-svc/image/runtime.h"
 #include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/api_policies.h"
@@ -21,7 +21,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/membership.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/warnings.h"
 #include "api-svc/pod/backend_certificates.h"
 #include "api-svc/pod/backend_logins.h"
 #include "api-svc/pod/client_cas.h"
@@ -105,7 +104,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .read = follow_read, .need = follow_need },
 	{ OF_ALL, .read = api_policies_read, .need = api_policies_need },
 	{ OF_API, .check = member_counters_check, .finish = policy_status_record },
-	{ OF_API, .read = definitions_read, .need = definitions_need, .check = warnings_check },
+	{ OF_API, .read = definitions_read, .need = definitions_need },
 	{ OF_API, .need = documents_need, .finish = documents_apply },
 	{ OF_API, .read = securities_read, .need = securities_need, .finish = securities_record },
 	{ OF_ALL, .check = expiry_check },
@@ -138,7 +137,7 @@ static const struct aspect aspects[] = {
 	{ OF_PODS, .fill = live_list_fill },
 	{ OF_API, .check = live_list_check },
 	{ OF_PODS, .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
-	{ OF_API, .need = build_need },
+	{ OF_API, .need = request_need },
 	{ OF_DEDICATED, .finish = image_runtime_report },
 	{ OF_ALL, .need = pull_secret_need, .finish = pull_secret_apply },
 	{ OF_ALL, .need = rollout_need },

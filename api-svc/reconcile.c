@@ -5,10 +5,13 @@
 #include "api-svc/expose/claim_records.h"
 #include "api-svc/follow/follow.h"
 #include "api-svc/image/build.h"
+#include "api-svc/image/choice.h"
 #include "api-svc/image/history.h"
+#include "api-svc/image/request.h"
 #include "api-svc/inputs/document_cleanup.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
+#include "api-svc/inputs/warnings.h"
 #include "api-svc/pod/credentials.h"
 #include "api-svc/pod/deny_lists.h"
 #include "api-svc/portal/plans.h"
@@ -111,6 +114,7 @@ static struct check blocked_build_check(const struct plan *p)
 static void gateway_add_checks(
 	struct plan *p, const struct inputs *in, const struct build *build, struct check staged)
 {
+	plan_check(p, warnings_check(in, build->is_compiled ? &build->diagnostics : NULL));
 	aspects_check(p, in);
 	rollout_add_checks(p, in, staged);
 	plan_check(p, securities_check(in, build->contract));
@@ -124,7 +128,7 @@ static void gateway_add_checks(
 static void set_status(struct plan *p, const struct inputs *in, const struct build *build,
 	const struct image *image)
 {
-	build_record(p, in, build, p->refusal ? &(struct image){ .ref = NULL } : image);
+	image_record(p, in, build, p->refusal ? &(struct image){ .ref = NULL } : image);
 	json_set_str(p->arena, p->status, "mode", mode_name(in->mode));
 	if (!in->api.shared_gateway)
 		json_set_int(p->arena, p->status, "replicas", in->api.replicas);
@@ -178,7 +182,7 @@ static void reconcile_api(struct plan *p, struct inputs *in)
 	inputs_add_checks(p, in);
 	if (inputs_are_valid(in)) {
 		aspects_apply(p, in);
-		plan_check(p, build_decide(p, in, &build, &image));
+		plan_check(p, image_choose(p, in, &build, &image));
 	} else {
 		plan_check(p, blocked_build_check(p));
 	}
@@ -188,7 +192,7 @@ static void reconcile_api(struct plan *p, struct inputs *in)
 		 plan_check_get(p, COND_BUILT)->state == CHECK_PROGRESSING)
 		rollout_prepare(p, in);
 	policy_update_apply(p, in);
-	build_follow(p, in);
+	request_follow(p, in);
 	gateway_add_checks(p, in, &build, staged);
 	set_status(p, in, &build, &image);
 	const bool has_one_gateway = move_finish(p, in);

@@ -109,7 +109,7 @@ void follow_need(const struct inputs *in, struct needs *n)
 	struct source s;
 
 	need_input(n, KIND_SERVICE, in->ns, service);
-	if (!service || in->rollback)
+	if (!service || in->rollback.entry)
 		return;
 	need_input(n, KIND_ENDPOINT_SLICE, in->ns, service);
 	const bool source_is_valid = source_read(in->world, service, &s).type == NULL;
@@ -292,7 +292,7 @@ void follow_apply(struct plan *p, struct inputs *in)
 	struct source s;
 	struct check c;
 
-	if (!in->api.from_service || in->rollback)
+	if (!in->api.from_service || in->rollback.entry)
 		return;
 	c = stored_check(p->world, in->api.from_service, &s);
 	if (!c.type) /* a fetch was due, so there is a response to process */

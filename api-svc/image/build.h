@@ -1,4 +1,4 @@
-/* From documents to an image: what is to be built, and what became of it.
+/* Compiles an API's documents, and derives what its image is built from.
  *
  * The documents are compiled here too, so that a mistake is a condition and never reaches a pod.
  * The hash of their bundle decides whether there is anything to build (ADR 6).
@@ -8,15 +8,12 @@
 
 #include <stdbool.h>
 
+#include "compiler/toolkit.h"
 #include "lib/plan/check.h"
 
 struct build_recipe;
 struct contract;
 struct inputs;
-struct needs;
-struct plan;
-struct problem;
-struct toolkit_inputs;
 
 /* The image to run. */
 struct image {
@@ -26,7 +23,9 @@ struct image {
 };
 
 struct build {
-	const struct contract *contract; /* NULL: nothing was compiled */
+	bool is_compiled; /* the compiler found no error */
+	struct toolkit_diagnostics diagnostics;
+	const struct contract *contract; /* NULL: the API is invalid */
 	const char *documents_sha256;
 	const char *bundle; /* gzip in base64; only a member of a SharedGateway has it */
 	const char *stage;  /* see compiler/bundle.h */
@@ -35,12 +34,6 @@ struct build {
 	const char *image; /* full name with tag; NULL: no registry is configured */
 	struct check known_faults;
 };
-
-/* The note on <api>-dockerfile, once there is one. */
-void build_need(const struct inputs *in, struct needs *n);
-
-/* False: build_decide will not yield an image. */
-bool build_may_have_image(const struct inputs *in);
 
 /* What the compiler gets. */
 struct toolkit_inputs build_inputs(const struct inputs *in);
@@ -52,17 +45,10 @@ void build_compile(struct inputs *in, struct build *ret);
  */
 bool build_reproduces_image(const struct inputs *in, const struct build *b);
 
-/* Returns the check Built, and applies the inputs of a build if one is needed. *ret_image is
- * what to run: NULL ref as long as there is nothing. */
-struct check build_decide(
-	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image);
+/* Returns whether the tag of spec.image is the one that this operator gives the compiled bundle. */
+bool build_has_tag_of_image(const struct inputs *in, const struct build *b);
 
-/* Sets status.image. Without an image it stays as it was. */
-void build_record(
-	struct plan *p, const struct inputs *in, const struct build *b, const struct image *image);
-
-/* Requests the build again until builder-svc has answered with an image. Withdraws a request
- * that the API does not need. */
-void build_follow(struct plan *p, const struct inputs *in);
+/* Returns the version of the first document, or NULL if there is no document. */
+const char *build_version(const struct inputs *in);
 
 #endif

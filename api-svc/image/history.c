@@ -43,8 +43,8 @@ static const struct json *entry_of_image(const struct inputs *in)
  * documents determine which Securities and backends that image needs. */
 void history_read(struct inputs *in)
 {
-	in->rollback = in->api.image ? entry_of_image(in)
-				     : api_history_find(in->world->root, in->api.rollback_to);
+	in->rollback.entry = in->api.image ? entry_of_image(in)
+					   : api_history_find(in->world->root, in->api.rollback_to);
 	/* Remember the ConfigMaps that the spec names, before a rollback replaces them. */
 	vec_foreach (char *, map, &in->api.definitions)
 		vec_add(in->arena, &in->sources, map);
@@ -52,10 +52,11 @@ void history_read(struct inputs *in)
 		vec_add(in->arena, &in->sources, map);
 	vec_foreach (char *, map, &in->api.overlays)
 		vec_add(in->arena, &in->sources, map);
-	if (in->rollback) {
+	if (in->rollback.entry) {
 		in->api.has_only_routes = false; /* a stub is saved like any other document */
 		in->api.overlays.n = 0; /* the saved documents already include the overlays */
-		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
+		in->api.definitions =
+			json_texts(in->arena, json_get(in->rollback.entry, "documents"));
 	} else if (in->api.rollback_to && !in->api.image) {
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
 			"\"%.80s\" does not match exactly one digest in status.history: correct it, or run apictl rollback %s -n %s --end",
@@ -65,7 +66,7 @@ void history_read(struct inputs *in)
 
 void history_need(const struct inputs *in, struct needs *n)
 {
-	if (!in->rollback)
+	if (!in->rollback.entry)
 		return;
 	vec_foreach (const char *, map, &in->sources)
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
@@ -100,14 +101,14 @@ const char *history_warnings(const struct inputs *in)
 {
 	const char *guards = NULL, *scopes = NULL;
 
-	if (in->unchecked_operations)
+	if (in->rollback.unchecked_operations)
 		guards = arena_printf(in->arena,
 			"the history has no record of this image's rules, so check the guards of the operations that it brings back: %s",
-			in->unchecked_operations);
-	if (in->freed_scopes)
+			in->rollback.unchecked_operations);
+	if (in->rollback.freed_scopes)
 		scopes = arena_printf(in->arena,
 			"until you set spec.portal.scopeGroups for them, every subscriber can get the scopes that this image brings back: %s",
-			in->freed_scopes);
+			in->rollback.freed_scopes);
 	if (guards && scopes)
 		return arena_printf(in->arena, "%s; %s", guards, scopes);
 	return guards ? guards : scopes;
@@ -115,13 +116,13 @@ const char *history_warnings(const struct inputs *in)
 
 struct check history_check(const struct inputs *in)
 {
-	if (!in->rollback)
+	if (!in->rollback.entry)
 		return CHECK_NONE;
 	const char *warnings = history_warnings(in);
 
 	return check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
 		"rolled back to the image of %s; edits of documents and hooks wait until you %s%s%s",
-		json_get_str(in->rollback, "time"), rollback_end(in), warnings ? "; " : "",
+		json_get_str(in->rollback.entry, "time"), rollback_end(in), warnings ? "; " : "",
 		warnings ? warnings : "");
 }
 
@@ -129,7 +130,7 @@ struct check history_edits_check(const struct inputs *in)
 {
 	struct check c = history_check(in);
 
-	if (!c.type || str_eq(json_get_str(in->rollback, "sourcesHash"), sources_hash(in)))
+	if (!c.type || str_eq(json_get_str(in->rollback.entry, "sourcesHash"), sources_hash(in)))
 		return CHECK_NONE;
 	/* Report the message of RolledBack as the reason why the edits are not live. */
 	c.type = CHECK_LIVE;
@@ -229,9 +230,9 @@ static struct json *rollback_record(
 	json_foreach (known, before) {
 		struct json *entry = json_dup(a, known);
 
-		if (known == in->rollback && json_get(known, "guards"))
+		if (known == in->rollback.entry && json_get(known, "guards"))
 			entry_set_guards(a, entry, known, in);
-		if (known == in->rollback)
+		if (known == in->rollback.entry)
 			entry_set_groups(a, entry, known, in);
 		json_add(history, entry);
 	}
@@ -252,9 +253,9 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 
 	/* Keep the existing history, unless it is replaced at the end. */
 	json_set(a, p->status, "history", json_dup(a, before));
-	if (in->rollback && rolled_out)
+	if (in->rollback.entry && rolled_out)
 		json_set(a, p->status, "history", rollback_record(a, before, in));
-	if (in->rollback || !rolled_out || !digest)
+	if (in->rollback.entry || !rolled_out || !digest)
 		return;
 	known = entry_of_digest(before, digest);
 	is_current = known && known == json_first(before);

@@ -319,8 +319,8 @@ struct check known_faults_check(const struct inputs *in, const struct contract *
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_IMAGE_OUTDATED, REASON_KNOWN_FAULTS, PATIENCE_NONE,
 		"the image of %s is not known to have stageVersion %d, so with this API's settings %s; %s",
-		in->rollback ? "spec.rollbackTo" : "spec.image", fixed_in, effects.ptr,
-		in->rollback
+		in->rollback.entry ? "spec.rollbackTo" : "spec.image", fixed_in, effects.ptr,
+		in->rollback.entry
 			? "restore its documents and end the rollback"
 			: "build the image again with this operator, and set spec.imageStageVersion");
 }

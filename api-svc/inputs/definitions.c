@@ -56,7 +56,7 @@ static void find_document(struct inputs *in, const char *map)
 	if (!o) /* it has not been read yet */
 		return;
 	/* follow_apply reports why no document was fetched. */
-	if (!o->json && in->api.from_service && !in->rollback)
+	if (!o->json && in->api.from_service && !in->rollback.entry)
 		return;
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
@@ -225,9 +225,9 @@ static void scan_documents(struct inputs *in)
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
-	in->newest_scopes = parsed->newest_scopes;
-	in->unchecked_operations = parsed->unchecked_operations;
-	if (in->scanned && in->rollback)
+	in->rollback.newest_scopes = parsed->newest_scopes;
+	in->rollback.unchecked_operations = parsed->unchecked_operations;
+	if (in->scanned && in->rollback.entry)
 		in->api.settings = parsed->settings;
 	/* Replace the raw content of each rewritten document by its final text. */
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
@@ -353,7 +353,7 @@ static void copy_need(const struct inputs *in, const char *map, struct needs *n)
 	const char *usual_name = names_processed(in->arena, in->name, map);
 	const char *long_name = names_processed_long(in->arena, in->name, map);
 
-	if (!in->api.image && !in->rollback && !str_eq(usual_name, long_name) &&
+	if (!in->api.image && !in->rollback.entry && !str_eq(usual_name, long_name) &&
 		!copy_is_recorded(in, usual_name) && !copy_is_recorded(in, long_name))
 		need_child(n, KIND_CONFIG_MAP, in->ns, usual_name);
 }

@@ -78,7 +78,7 @@ void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 		if (!document)
 			continue;
 		disown(p, in, document);
-		if (rolled_out && !in->rollback)
+		if (rolled_out && !in->rollback.entry)
 			plan_delete(p,
 				(struct ref){
 					KIND_CONFIG_MAP, in->ns, json_get_str(child, "name") },

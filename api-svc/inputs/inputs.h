@@ -58,6 +58,14 @@ struct gateways {
 	bool has_own_pods;  /* the object has its own Deployment, or wants one */
 };
 
+/* A return to an earlier image. */
+struct rollback {
+	const struct json *entry;	  /* of status.history; NULL if there is no rollback */
+	const struct json *newest_scopes; /* see rollback_newest_scopes */
+	const char *unchecked_operations; /* see rollback_guards_check */
+	const char *freed_scopes;	  /* those that come back unrestricted, or NULL */
+};
+
 /* A SharedGateway uses this struct, too. It has no documents, and only the fields for pods. */
 struct inputs {
 	const struct world *world;
@@ -76,12 +84,9 @@ struct inputs {
 	struct findings own_findings;  /* of the namespace's own mgw-deployment-configs */
 	struct vec api_policies;       /* struct selected_policy *, by name */
 	enum mode mode;
-	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
-	const struct json *newest_scopes; /* see rollback_newest_scopes */
-	const char *unchecked_operations; /* see rollback_guards_check */
-	const char *freed_scopes; /* those that a rollback brings back unrestricted, or NULL */
-	struct vec sources;	  /* const char *: the ConfigMaps that spec.definition names */
-	bool no_credentials;	  /* spec.image is of a repository whose images may not see any */
+	struct rollback rollback;
+	struct vec sources;  /* const char *: the ConfigMaps that spec.definition names */
+	bool no_credentials; /* spec.image is of a repository whose images may not see any */
 
 	struct definition *definitions;
 	struct toolkit_document *documents; /* parallel to definitions */
@@ -108,10 +113,8 @@ struct inputs {
 		*policies;	  /* of the tiers that documents name, and of all that tokens may */
 	struct vec missing_tiers; /* const char * */
 
-	int image_stage_version; /* the newest that the image is known to read */
-	bool compiled;
-	struct vec service_calls;		/* of api-svc/inputs/backend_services.c */
-	struct toolkit_diagnostics diagnostics; /* of the compilation */
+	int image_stage_version;  /* the newest that the image is known to read */
+	struct vec service_calls; /* of api-svc/inputs/backend_services.c */
 
 	struct vec problems; /* struct problem * */
 };

@@ -19,7 +19,7 @@ static const struct json *newest_config_maps(const struct inputs *in)
 
 void rollback_rules_need(const struct inputs *in, struct needs *n)
 {
-	if (!in->rollback)
+	if (!in->rollback.entry)
 		return;
 	json_foreach (name, newest_config_maps(in))
 		need_input(n, KIND_CONFIG_MAP, in->ns, json_str(name));
@@ -63,7 +63,7 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 	struct toolkit_diagnostics objections = { 0 };
 	struct toolkit_inputs newest = *target;
 
-	if (!in->rollback || !json_get(in->api.settings, "operations") ||
+	if (!in->rollback.entry || !json_get(in->api.settings, "operations") ||
 		!newest_documents_read(a, in, &newest))
 		return;
 	const struct json *fields = rollback_excuse_rules(a, target, &newest, &objections);
@@ -85,17 +85,17 @@ static bool rollback_has_begun(const struct inputs *in)
 
 	if (in->api.image && str_eq(json_get_str(running, "ref"), in->api.image))
 		return true;
-	return str_eq(json_get_str(running, "digest"), json_get_str(in->rollback, "digest"));
+	return str_eq(json_get_str(running, "digest"), json_get_str(in->rollback.entry, "digest"));
 }
 
 const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct toolkit_inputs *target, struct toolkit_scan *scan)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct json *record = json_get(in->rollback, "guards");
+	const struct json *record = json_get(in->rollback.entry, "guards");
 	struct toolkit_inputs newest = *target;
 
-	if (!in->rollback || (record && rollback_has_begun(in)))
+	if (!in->rollback.entry || (record && rollback_has_begun(in)))
 		return NULL;
 	if (!newest_documents_read(scratch, in, &newest))
 		newest.n_documents = 0;
@@ -115,7 +115,7 @@ const struct json *rollback_newest_scopes(
 	struct json *scopes = json_object(a);
 	struct toolkit_scan scan;
 
-	if (!in->rollback || !newest_documents_read(scratch, in, &newest))
+	if (!in->rollback.entry || !newest_documents_read(scratch, in, &newest))
 		return scopes;
 	newest.fields = json_dup(scratch, in->api.settings);
 	toolkit_scan(scratch, &newest, &scan);

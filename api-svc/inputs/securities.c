@@ -442,7 +442,7 @@ void securities_record(struct plan *p, const struct inputs *in, bool rolled_out 
 	struct json *bound = json_dup(p->arena, bound_schemes(in));
 	struct vec names = { 0 };
 
-	if (in->scanned && in->scan.diagnostics.errors == 0 && !in->rollback) {
+	if (in->scanned && in->scan.diagnostics.errors == 0 && !in->rollback.entry) {
 		schemes_bind(in, &in->scan.schemes, &names);
 		schemes_bind(in, &in->scan.optional, &names);
 		bound = json_of_texts(p->arena, &names);

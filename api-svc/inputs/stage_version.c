@@ -17,8 +17,8 @@ int stage_version_of_image(const struct inputs *in, bool is_own_build)
 {
 	const struct json *running = json_path(in->world->root, "status", "image", NULL);
 
-	if (in->rollback)
-		return (int)json_get_int(in->rollback, "stageVersion", 1);
+	if (in->rollback.entry)
+		return (int)json_get_int(in->rollback.entry, "stageVersion", 1);
 	if (!in->api.image || is_own_build)
 		return STAGE_VERSION;
 	if (in->api.image_stage_version > 0)
@@ -45,11 +45,11 @@ static bool image_is_of_other_inputs(const struct inputs *in)
 
 void stage_version_refuse(struct inputs *in, struct stage_need need)
 {
-	if (in->rollback)
+	if (in->rollback.entry)
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s is not supported by the image of %s, to which the API is rolled back; "
 			"choose a newer image of status.history, or restore its documents and end the rollback",
-			need.setting, json_get_str(in->rollback, "time"));
+			need.setting, json_get_str(in->rollback.entry, "time"));
 	else if (in->api.image_stage_version > 0)
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s needs an image with stageVersion %d, and spec.imageStageVersion is %d; "

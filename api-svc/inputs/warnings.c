@@ -50,33 +50,34 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 }
 
 /* The compiler gets rules whose matches are resolved, so only the scan can warn about a match. */
-static struct toolkit_diagnostics with_match_warnings(const struct inputs *in)
+static struct toolkit_diagnostics with_match_warnings(
+	const struct inputs *in, const struct toolkit_diagnostics *compiled)
 {
-	struct toolkit_diagnostics all = { .warnings = in->diagnostics.warnings };
+	struct toolkit_diagnostics all = { .warnings = compiled->warnings };
 
 	vec_foreach (struct toolkit_diagnostic *, d, &in->scan.diagnostics.list)
 		if (d->severity == TOOLKIT_WARNING && str_ends(d->path, ".match")) {
 			vec_add(in->arena, &all.list, d);
 			all.warnings++;
 		}
-	vec_foreach (struct toolkit_diagnostic *, d, &in->diagnostics.list)
+	vec_foreach (struct toolkit_diagnostic *, d, &compiled->list)
 		vec_add(in->arena, &all.list, d);
 	return all;
 }
 
 /* Returns the condition DocumentWarnings. If this reconcile compiled nothing, the previous warnings
  * are kept, unless the reason is a spec.image that does not match the documents. */
-struct check warnings_check(const struct inputs *in)
+struct check warnings_check(const struct inputs *in, const struct toolkit_diagnostics *compiled)
 {
 	const struct json *before = status_condition(in->world->root, COND_DOCUMENT_WARNINGS);
 	const char *code = json_get_str(before, "reason");
 	const char *text = json_get_str(before, "message");
 
-	if (in->compiled) {
-		const struct toolkit_diagnostics all = with_match_warnings(in);
+	if (compiled) {
+		const struct toolkit_diagnostics all = with_match_warnings(in, compiled);
 
 		text = diagnostics_warnings(in->arena, &all, &code);
-	} else if (in->api.image && in->scanned && !in->rollback) {
+	} else if (in->api.image && in->scanned && !in->rollback.entry) {
 		code = REASON_OBJECTS_IGNORED;
 		text = arena_printf(in->arena,
 			"spec.image %s does not have the tag of these documents. It does not start if it has other "

@@ -5,7 +5,9 @@
 #include "lib/plan/check.h"
 
 struct inputs;
+struct toolkit_diagnostics;
 
-struct check warnings_check(const struct inputs *in);
+/* `compiled` has the diagnostics of a successful compilation, or is NULL if there was none. */
+struct check warnings_check(const struct inputs *in, const struct toolkit_diagnostics *compiled);
 
 #endif

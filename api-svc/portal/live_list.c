@@ -70,7 +70,7 @@ struct check live_list_check(const struct inputs *in)
 	return check_failed(in->arena, COND_ACCESS_ENFORCED, REASON_IMAGE_TOO_OLD, PATIENCE_NONE,
 		"the portal has more revocations than an image below stageVersion %d can read, so the gateway refuses every call that needs a credential; %s",
 		STAGE_VERSION_LIVE_V2,
-		in->rollback || in->api.image
+		in->rollback.entry || in->api.image
 			? "remove spec.rollbackTo or spec.image, or name a newer image and set spec.imageStageVersion"
 			: "if no new image rolls out, correct what condition Ready names");
 }

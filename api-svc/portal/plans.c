@@ -201,11 +201,11 @@ static void image_require(struct inputs *in, int version, const char *otherwise)
 {
 	if (in->image_stage_version > 0 && in->image_stage_version < version)
 		finding_add(&in->findings, FINDING_ADJUSTED,
-			in->rollback ? "spec.rollbackTo" : "spec.image",
+			in->rollback.entry ? "spec.rollbackTo" : "spec.image",
 			"%s, because the image is not known to have stageVersion %d; %s", otherwise,
 			version,
-			in->rollback ? "end the rollback"
-				     : "name a newer image, and set spec.imageStageVersion");
+			in->rollback.entry ? "end the rollback"
+					   : "name a newer image, and set spec.imageStageVersion");
 }
 
 void plans_check_credentials(struct inputs *in, const struct contract *contract)

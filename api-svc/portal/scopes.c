@@ -29,7 +29,7 @@ static bool scope_is_known(const struct inputs *in, const char *scope)
  * be older than the field, which must not prevent the rollback. */
 static bool documents_are_current(const struct inputs *in)
 {
-	return in->scanned && !in->rollback;
+	return in->scanned && !in->rollback.entry;
 }
 
 /* Returns the documents' bindings that differ from spec.portal.scopeGroups, by scope. */
@@ -91,10 +91,10 @@ static void rollback_groups_restore(struct inputs *in)
 	const struct json *field = in->api.portal.scope_groups;
 	struct json *all = field ? json_dup(a, field) : json_object(a);
 
-	json_foreach (groups, json_get(in->rollback, "scopeGroups")) {
+	json_foreach (groups, json_get(in->rollback.entry, "scopeGroups")) {
 		const char *scope = json_key(groups);
 
-		if (!json_get(all, scope) && !json_get(in->newest_scopes, scope) &&
+		if (!json_get(all, scope) && !json_get(in->rollback.newest_scopes, scope) &&
 			scope_is_known(in, scope))
 			json_set(a, all, scope, json_dup(a, groups));
 	}
@@ -115,7 +115,8 @@ static const char *freed_scopes_list(const struct inputs *in)
 		const char *scope = in->scan.scopes.at[i];
 
 		/* The newest image either lacks the scope, or restricts it in a document. */
-		if (!json_get(restricted, scope) && json_get_bool(in->newest_scopes, scope, true))
+		if (!json_get(restricted, scope) &&
+			json_get_bool(in->rollback.newest_scopes, scope, true))
 			listed_add(a, freed, scope);
 	}
 	return listed_text(a, freed);
@@ -124,11 +125,11 @@ static const char *freed_scopes_list(const struct inputs *in)
 void scopes_read(struct inputs *in)
 {
 	scopes_validate(in);
-	if (!in->rollback || !in->scanned)
+	if (!in->rollback.entry || !in->scanned)
 		return;
 	rollback_groups_restore(in);
 	if (portal_issuer_get(in))
-		in->freed_scopes = freed_scopes_list(in);
+		in->rollback.freed_scopes = freed_scopes_list(in);
 }
 
 void scopes_restrict(const struct inputs *in, struct json *spec)

@@ -15,7 +15,7 @@ struct json;
 
 /* Refuses an entry of spec.portal.scopeGroups that is unknown or contradicts a document.
  * During a rollback, it instead completes the field in in->api from the image's history entry, and
- * sets in->freed_scopes. */
+ * sets in->rollback.freed_scopes. */
 void scopes_read(struct inputs *in);
 
 /* Applies spec.portal.scopeGroups to the spec of a PortalAPI, even while the API is invalid. */

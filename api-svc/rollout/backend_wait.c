@@ -19,8 +19,8 @@ void backends_annotate(const struct inputs *in, struct json *deployment)
 {
 	struct json *metadata = json_sub(in->arena, deployment, "metadata");
 
-	if (!in->compiled)
-		return; /* the backends of an unknown image are unknown */
+	if (in->is_shared_gateway)
+		return; /* its members record their own backends */
 	json_set_str(in->arena, json_sub(in->arena, metadata, "annotations"), ANNOTATION_BACKENDS,
 		targets_urls(in));
 }
@@ -84,7 +84,7 @@ struct check backends_wait_check(const struct inputs *in)
 {
 	const char *called = called_urls(in);
 
-	if (!called || !in->compiled)
+	if (!called)
 		return CHECK_NONE;
 	vec_foreach (const struct backend *, b, &in->backends) {
 		const struct json *te = world_get(in->world, b->ref.kind, b->ref.ns, b->ref.name);

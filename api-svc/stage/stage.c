@@ -53,7 +53,7 @@ struct stage stage_make(const struct inputs *in, const struct build *b, const st
 {
 	return (struct stage){ .text = b->stage,
 		.revision = stage_revision(in, b, image),
-		.documents_sha256 = in->rollback ? NULL : b->documents_sha256,
+		.documents_sha256 = in->rollback.entry ? NULL : b->documents_sha256,
 		.is_policy_update = false };
 }
 

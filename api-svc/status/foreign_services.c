@@ -1,6 +1,6 @@
 #include "api-svc/status/foreign_services.h"
 
-#include "api-svc/image/build.h"
+#include "api-svc/image/choice.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/workload/workload.h"
 #include "lib/api/name.h"
@@ -54,7 +54,7 @@ static bool rollout_was_checked(const struct inputs *in)
 void foreign_services_need(const struct inputs *in, struct needs *n)
 {
 	if (!in->conf.deploy || !name_is_service(in->name) || rollout_was_checked(in) ||
-		!(has_deployment(in) || build_may_have_image(in)))
+		!(has_deployment(in) || image_may_exist(in)))
 		return;
 	need_recent_list(n, KIND_POD, in->ns, foreign_pods_selector(in), NULL);
 	if (has_foreign_pods(in))

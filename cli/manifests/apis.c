@@ -377,12 +377,13 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	const struct cluster *c = api_resolve(set, m, &k.in, ret);
 	const bool is_valid =
 		k.in.scanned && documents_check(&k, c, has_image) == 0 && inputs_are_valid(&k.in);
+	struct build build = { 0 };
 
 	/* Compile the API to find further errors. The warnings of this step are dropped, because
 	 * they depend on objects that may exist only in the real cluster. */
 	if (is_valid && set->notes && !has_image)
-		build_compile(&k.in, &(struct build){ 0 });
-	diagnostics_add(&k.r, &k.in.diagnostics, false);
+		build_compile(&k.in, &build);
+	diagnostics_add(&k.r, &build.diagnostics, false);
 	findings_check(&k);
 	name_check(&k, c);
 	member_paths_check(&k, member_paths);
@@ -392,7 +393,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 			"its settings are not checked; save the service's document beside the manifest");
 	/* If compiling failed, its errors were added above, and the problems are left out. */
 	vec_foreach (const struct problem *, p, &k.in.problems)
-		if (k.in.diagnostics.errors == 0)
+		if (build.diagnostics.errors == 0)
 			problem_report(&k, p);
 }
 
