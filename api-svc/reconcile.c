@@ -169,7 +169,7 @@ static struct check deploy(struct plan *p, const struct inputs *in, const struct
 	return rollout_apply(p, in, image, ret, &pod);
 }
 
-static void reconcile_api(struct plan *p, struct inputs *in)
+static struct build reconcile_api(struct plan *p, struct inputs *in)
 {
 	struct image image = { .ref = NULL };
 	struct build build = { .image = NULL };
@@ -206,10 +206,23 @@ static void reconcile_api(struct plan *p, struct inputs *in)
 	plan_readiness(p);
 	plan_warn_configuration(p, &in->conf_findings);
 	cloudevents_publish(p, in, build.contract);
+	return build;
+}
+
+void api_reconcile_existing(struct plan *p, struct inputs *ret_inputs, struct build *ret_build)
+{
+	*ret_build = (struct build){ .contract = NULL };
+	api_inputs_read(p->world, ret_inputs);
+	plan_inherit_labels(p, ret_inputs->conf.inherited_labels);
+	if (ret_inputs->is_shared_gateway)
+		shared_gateway_reconcile(p, ret_inputs);
+	else
+		*ret_build = reconcile_api(p, ret_inputs);
 }
 
 bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED)
 {
+	struct build build;
 	struct inputs in;
 
 	if (w->is_key_check) {
@@ -225,12 +238,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 					.cause = "the SharedGateway is gone" });
 		return true;
 	}
-	api_inputs_read(w, &in);
-	plan_inherit_labels(p, in.conf.inherited_labels);
-	if (in.is_shared_gateway)
-		shared_gateway_reconcile(p, &in);
-	else
-		reconcile_api(p, &in);
+	api_reconcile_existing(p, &in, &build);
 	return true;
 }
 

@@ -7,6 +7,7 @@
 #include "api-svc/pod/pod.h"
 #include "lib/base/attr.h"
 
+struct build;
 struct contract;
 struct err;
 struct inputs;
@@ -16,6 +17,10 @@ struct world;
 
 void api_needs(const struct world *w, struct needs *n);
 MUST_CHECK bool api_reconcile(const struct world *w, struct plan *p, struct err *err);
+
+/* Works like api_reconcile for an object that exists, and also returns what it has read and
+ * compiled. */
+void api_reconcile_existing(struct plan *p, struct inputs *ret_inputs, struct build *ret_build);
 
 /* The first step of api_reconcile, for the commands that check and explain an API. */
 void api_inputs_read(const struct world *w, struct inputs *ret);

@@ -52,7 +52,7 @@ static bool is_reported_elsewhere(const struct toolkit_diagnostic *d)
 	return d->severity == TOOLKIT_WARNING && str_eq(d->code, "PolicyNotFound");
 }
 
-static struct vec diagnostics_serious_first(
+struct vec diagnostics_select(
 	struct arena *a, const struct toolkit_diagnostics *d, enum toolkit_severity severity)
 {
 	struct vec ret = { 0 };
@@ -96,7 +96,7 @@ static size_t not_kept(const struct toolkit_diagnostics *d, enum toolkit_severit
 
 char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d)
 {
-	struct vec errors = diagnostics_serious_first(a, d, TOOLKIT_ERROR);
+	struct vec errors = diagnostics_select(a, d, TOOLKIT_ERROR);
 
 	return diagnostics_join(a, &errors, not_kept(d, TOOLKIT_ERROR));
 }
@@ -104,7 +104,7 @@ char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d)
 char *diagnostics_warnings(
 	struct arena *a, const struct toolkit_diagnostics *d, const char **ret_code)
 {
-	struct vec warnings = diagnostics_serious_first(a, d, TOOLKIT_WARNING);
+	struct vec warnings = diagnostics_select(a, d, TOOLKIT_WARNING);
 
 	*ret_code = warnings.n > 0 ? ((struct toolkit_diagnostic *)warnings.at[0])->code : NULL;
 	return diagnostics_join(a, &warnings, not_kept(d, TOOLKIT_WARNING));

@@ -2,12 +2,14 @@
 #ifndef API_SVC_INPUTS_DIAGNOSTICS_H
 #define API_SVC_INPUTS_DIAGNOSTICS_H
 
-struct arena;
-struct toolkit_diagnostic;
-struct toolkit_diagnostics;
+#include "compiler/toolkit.h"
 
 /* Returns a text such as `ConfigMap "store-swagger", line 12, paths./products.get: …`. */
 char *diagnostics_text(struct arena *a, const struct toolkit_diagnostic *d);
+
+/* Returns the diagnostics of one severity that a condition shows, the most serious first. */
+struct vec diagnostics_select(
+	struct arena *a, const struct toolkit_diagnostics *d, enum toolkit_severity severity);
 
 /* Joins the errors into one message of bounded length. */
 char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d);

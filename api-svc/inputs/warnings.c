@@ -50,7 +50,7 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 }
 
 /* The compiler gets rules whose matches are resolved, so only the scan can warn about a match. */
-static struct toolkit_diagnostics with_match_warnings(
+struct toolkit_diagnostics warnings_collect(
 	const struct inputs *in, const struct toolkit_diagnostics *compiled)
 {
 	struct toolkit_diagnostics all = { .warnings = compiled->warnings };
@@ -74,7 +74,7 @@ struct check warnings_check(const struct inputs *in, const struct toolkit_diagno
 	const char *text = json_get_str(before, "message");
 
 	if (compiled) {
-		const struct toolkit_diagnostics all = with_match_warnings(in, compiled);
+		const struct toolkit_diagnostics all = warnings_collect(in, compiled);
 
 		text = diagnostics_warnings(in->arena, &all, &code);
 	} else if (in->api.image && in->scanned && !in->rollback.entry) {

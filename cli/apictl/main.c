@@ -219,6 +219,8 @@ static bool run_in_cluster(
 		cli->ns = kube_default_namespace(kube);
 	if (args->dry_run)
 		kube_set_dry_run(kube);
+	if (c->run_all && args->all_namespaces)
+		return c->run_all(cli, args, err);
 	return c->reports ? change_run(cli, c->run, args, err) : c->run(cli, args, err);
 }
 
@@ -229,7 +231,7 @@ static int run(struct arena *a, const struct command *c, const struct args *args
 			      : args->environment		   ? c->run_portal
 			      : args->files.n > 0		   ? c->run_files
 								   : NULL;
-	const bool in_cluster = c->cluster && !instead;
+	const bool in_cluster = (c->cluster && !instead) || (c->run_all && args->all_namespaces);
 	struct cli cli = { .arena = a, .ns = args->ns, .out = stdout, .pause = pause_ms };
 	struct err err;
 

@@ -75,12 +75,10 @@ const struct json *cluster_get(const struct cluster *c, struct ref ref)
 {
 	const struct json *last = NULL;
 
-	if (c->fetch)
-		return c->fetch(c->arg, ref);
 	vec_foreach (const struct object *, o, &c->objects)
 		if (ref_eq(o->ref, ref))
 			last = o->json;
-	return last;
+	return last || !c->fetch ? last : c->fetch(c->arg, ref);
 }
 
 /* Lists the objects of a kind in one namespace, or in all if ns is NULL. */
@@ -88,6 +86,8 @@ static struct vec cluster_list(const struct cluster *c, enum kind kind, const ch
 {
 	struct vec items = { 0 };
 
+	if (c->list)
+		return c->list(c->arg, &(struct world_list){ .kind = kind, .ns = ns });
 	vec_foreach (struct object *, o, &c->objects)
 		/* If an object was applied several times, list only its last version. */
 		if (o->ref.kind == kind && (!ns || str_eq(o->ref.ns, ns)) &&
@@ -116,21 +116,22 @@ static void world_add_objects(const struct cluster *c, struct world *w, const st
 	}
 }
 
-/* Adds the requested lists. Those with a selector remain empty, because they ask for pods, routes
- * and other objects of a running operator. */
+/* Adds the requested lists. Without a real cluster, those with a selector remain empty, because
+ * they ask for pods, routes and other objects of a running operator. */
 static void world_add_lists(const struct cluster *c, struct world *w, const struct needs *n)
 {
 	vec_foreach (struct world_list *, l, &n->lists) {
 		if (world_list(w, l->kind, l->ns, l->selector))
 			continue;
-		if (!l->selector)
+		if (c->list)
+			l->items = c->list(c->arg, l);
+		else if (!l->selector)
 			l->items = cluster_list(c, l->kind, l->ns);
 		vec_add(c->arena, &w->lists, l);
 	}
 }
 
-/* Gathers objects until `needs` asks for no more, and returns an empty plan for that world. */
-static struct plan *plan_begin(const struct cluster *c, struct ref root,
+struct plan *cluster_plan_begin(const struct cluster *c, struct ref root,
 	void (*needs)(const struct world *w, struct needs *n))
 {
 	struct world *w = arena_alloc(c->arena, sizeof(*w));
@@ -174,13 +175,14 @@ static void plan_carry_out(struct cluster *c, const struct plan *p)
 }
 
 /* Reconciles each object of the service's kind once, and stores the output in the cluster. */
-static void service_run(struct cluster *c, const struct service *s)
+static void service_run(struct cluster *c, const struct service *s,
+	void (*visit)(void *arg, const struct plan *p), void *arg)
 {
 	const struct vec roots = cluster_list(c, s->kind, NULL);
 	struct err err;
 
 	vec_foreach (const struct object *, root, &roots) {
-		struct plan *p = plan_begin(c, root->ref, s->needs);
+		struct plan *p = cluster_plan_begin(c, root->ref, s->needs);
 
 		if (s->reconcile(p->world, p, &err))
 			plan_carry_out(c, p);
@@ -188,7 +190,16 @@ static void service_run(struct cluster *c, const struct service *s)
 			vec_add(c->arena, &c->problems,
 				arena_printf(c->arena, "%s: %s", ref_text(c->arena, root->ref),
 					err.msg));
+		if (visit)
+			visit(arg, p);
 	}
+}
+
+void cluster_run_services(
+	struct cluster *c, void (*visit)(void *arg, const struct plan *p), void *arg)
+{
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		service_run(c, &services[i], visit, arg);
 }
 
 struct ref cluster_ref(const struct json *manifest)
@@ -246,14 +257,13 @@ struct cluster cluster_of_manifests(
 		if (is_in_namespace || !is_reconciled || str_eq(ref.ns, c.system_ns))
 			manifest_apply(&c, m->object, ns);
 	}
-	for (size_t i = 0; i < ARRAY_LEN(services); i++)
-		service_run(&c, &services[i]);
+	cluster_run_services(&c, NULL, NULL);
 	return c;
 }
 
 const char *cluster_outdated_policy(const struct cluster *c, struct ref security, struct span last)
 {
-	const struct world *w = plan_begin(c, security, security_needs)->world;
+	const struct world *w = cluster_plan_begin(c, security, security_needs)->world;
 	struct findings ignored;
 	struct security s;
 
@@ -266,7 +276,7 @@ const char *cluster_outdated_policy(const struct cluster *c, struct ref security
 
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)
 {
-	api_inputs_read(plan_begin(c, api, api_needs)->world, ret);
+	api_inputs_read(cluster_plan_begin(c, api, api_needs)->world, ret);
 }
 
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
@@ -277,7 +287,7 @@ void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
 	/* A member behaves the same in a pod of its own, which needs no SharedGateway. */
 	json_remove(json_sub(c->arena, alone, "spec"), "sharedGateway");
 	cluster_apply(c, alone, api.ns);
-	p = plan_begin(c, api, api_needs);
+	p = cluster_plan_begin(c, api, api_needs);
 	api_preview(p->world, p, ret);
 	plan_carry_out(c, p);
 }

@@ -13,7 +13,11 @@
 struct arena;
 struct inputs;
 struct json;
+struct needs;
+struct plan;
 struct preview;
+struct world;
+struct world_list;
 
 struct cluster {
 	struct arena *arena;
@@ -21,8 +25,10 @@ struct cluster {
 	const char *system_ns;
 	const struct json *env; /* passed to each struct world */
 	struct vec problems;	/* const char *: the messages of failed conditions */
-	/* If set, objects are read with this function from a real cluster. */
+	/* If set, these functions read from a real cluster. An entry of `objects` hides the real
+	 * object of its name. A list has struct object *. */
 	const struct json *(*fetch)(void *arg, struct ref ref);
+	struct vec (*list)(void *arg, const struct world_list *query);
 	void *arg;
 };
 
@@ -31,6 +37,15 @@ struct cluster {
  * APIPolicy applies. */
 struct cluster cluster_of_manifests(
 	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed);
+
+/* Reconciles all Securities and RateLimitings, and stores what their services would write. Each
+ * plan is passed to `visit`, unless that is NULL. */
+void cluster_run_services(
+	struct cluster *c, void (*visit)(void *arg, const struct plan *p), void *arg);
+
+/* Gathers objects until `needs` asks for no more, and returns an empty plan for that world. */
+struct plan *cluster_plan_begin(const struct cluster *c, struct ref root,
+	void (*needs)(const struct world *w, struct needs *n));
 
 /* Returns the reference under which the cluster stores a manifest's object. */
 struct ref cluster_ref(const struct json *manifest);

@@ -240,12 +240,16 @@ const struct command commands[] = {
 	{
 		.verb = "check",
 		.run = files_check_run,
-		.local = true,
-		.flags = "format strict manifests",
+		.run_all = check_run,
+		.flags = "format strict manifests all-namespaces",
 		.takes_words = true,
-		.arguments = "[-f] FILE|FOLDER|-...",
-		.about = "find what the operator would refuse, without a cluster",
-		.more = "FORMAT is text, json, sarif or github.\n\n  apictl check apis/ --strict",
+		.arguments = "[-f] FILE|FOLDER|-... | -A",
+		.about = "find what the operator would refuse or warn about",
+		.more = "Files are checked without a cluster. With -A, the command checks all objects of a cluster\n"
+			"instead, and also lists the calls that an upgrade to this version changes. That needs an\n"
+			"administrator's permission to read, and changes nothing.\n"
+			"FORMAT is text, json, sarif or github.\n\n"
+			"  apictl check apis/ --strict\n  apictl check -A",
 	},
 	{
 		.verb = "diff",

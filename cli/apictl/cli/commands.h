@@ -23,6 +23,7 @@ struct command {
 	command_fn *run_portal;	   /* instead of run if --environment is given; NULL: run */
 	command_fn *run_files;	   /* the same for --manifests */
 	command_fn *run_offline;   /* instead of run if no --from-file is given */
+	command_fn *run_all;	   /* instead of run with --all-namespaces; needs an API server */
 	bool cluster;		   /* run needs an API server */
 	bool local;		   /* run reaches no server */
 	bool reports;		   /* runs through change_run (change.h) */
@@ -56,6 +57,7 @@ command_fn status_run;	/* how far an API is, and what to do next */
 command_fn top_run;	/* sums up the access logs of an API's pods */
 command_fn explain_run; /* prints what applies to a call, and the source of each value */
 command_fn diff_run;	/* compares documents with those that an API serves */
+command_fn check_run;	/* lists what the operator would refuse or warn about */
 command_fn wait_run;
 command_fn history_run;
 command_fn rollback_run;

@@ -8,7 +8,7 @@ const char *help_common_flags(const struct command *c)
 {
 	if (c->local)
 		return "help";
-	if (!c->cluster && !c->kubectl)
+	if (!c->cluster && !c->kubectl && !c->run_all)
 		return "insecure verbose help";
 	return c->run_portal ? FLAGS_EVERYWHERE : "kubeconfig context help";
 }

@@ -88,9 +88,7 @@ static bool policies_fetch(struct view *v, struct err *err)
 	return true;
 }
 
-/* Returns the operator's namespace: the one in which api-svc has read ConfigMap
- * controller-config. */
-static const char *system_namespace(const struct json *api)
+const char *view_system_namespace(const struct json *api)
 {
 	json_foreach (read, json_path(api, "status", "dependencies", NULL))
 		if (str_eq(json_get_str(read, "name"), "controller-config") &&
@@ -122,7 +120,7 @@ bool view_open(struct cli *cli, const char *name, struct view *ret, struct err *
 struct cluster view_cluster(struct view *v)
 {
 	return (struct cluster){ .arena = v->cli->arena,
-		.system_ns = system_namespace(v->api),
+		.system_ns = view_system_namespace(v->api),
 		.fetch = object_fetch,
 		.arg = v };
 }

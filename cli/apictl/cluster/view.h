@@ -23,6 +23,10 @@ struct view {
 bool view_open(struct cli *cli, const char *name, struct view *ret, struct err *err) MUST_CHECK;
 struct cluster view_cluster(struct view *v);
 
+/* Returns the operator's namespace: the one in which api-svc has read ConfigMap controller-config
+ * for this API, or else the default. */
+const char *view_system_namespace(const struct json *api);
+
 /* Returns the result of explain_cluster with the member "served", or NULL on an error. */
 struct json *view_explain(
 	struct view *v, const struct explain_call *call, struct err *err) MUST_CHECK;
