@@ -157,4 +157,5 @@ void user_put_samples(struct sim *s)
 	user_put_all(s, test_file(s->arena, "tests/released/follow.yaml", NULL));
 	user_put_all(s, test_file(s->arena, "tests/released/shared.yaml", NULL));
 	user_put_all(s, test_file(s->arena, "tests/released/routes.yaml", NULL));
+	user_put_all(s, test_file(s->arena, "tests/released/proxy.yaml", NULL));
 }
