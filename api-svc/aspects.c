@@ -10,7 +10,6 @@
 #include "api-svc/image/history.h"
 #include "api-svc/image/pull_secret.h"
 #include "api-svc/image/request.h"
-#include "api-svc/image/runtime.h"
 #include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/backend_services.h"
@@ -53,7 +52,6 @@
 #include "api-svc/status/expiry.h"
 #include "api-svc/status/foreign_services.h"
 #include "api-svc/status/issuer_keys.h"
-#include "api-svc/status/old_gateway.h"
 #include "api-svc/status/pending_keys.h"
 #include "api-svc/status/policy_status.h"
 #include "api-svc/validate/configuration.h"
@@ -112,7 +110,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .check = pending_keys_check },
 	{ OF_API, .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ OF_API, .need = membership_need, .finish = membership_finish },
-	{ OF_API, .need = deny_lists_need, .check = old_gateway_check, .finish = deny_lists_apply },
+	{ OF_API, .need = deny_lists_need, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = plans_read, .need = plans_need },
 	{ OF_API, .read = scopes_read },
@@ -135,10 +133,8 @@ static const struct aspect aspects[] = {
 	  .finish = telemetry_delete_unused },
 	{ OF_ALL, .need = portal_need, .fill = portal_fill },
 	{ OF_PODS, .fill = live_list_fill },
-	{ OF_API, .check = live_list_check },
 	{ OF_PODS, .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
 	{ OF_API, .need = request_need },
-	{ OF_DEDICATED, .finish = image_runtime_report },
 	{ OF_ALL, .need = pull_secret_need, .finish = pull_secret_apply },
 	{ OF_ALL, .need = rollout_need },
 	{ OF_ALL, .need = unpulled_need, .check = unpulled_check },

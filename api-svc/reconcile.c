@@ -119,7 +119,6 @@ static void gateway_add_checks(
 	rollout_add_checks(p, in, staged);
 	plan_check(p, securities_check(in, build->contract));
 	plan_check(p, securities_default_check(in, build->contract));
-	plan_check(p, build->known_faults);
 	plan_check(p, history_edits_check(in));
 	if (is_programmed(p))
 		plan_check(p, peers_check(in));

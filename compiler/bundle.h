@@ -47,10 +47,6 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
  * to make it smaller. */
 const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
 
-/* Returns the stage version that an image must support, and the setting that requires it. */
-struct stage_need stage_need_of(
-	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);
-
 /* Reads the text of stage_text, or any other file of compiler/conf.h. */
 bool stage_read(struct arena *a, const char *text, size_t n, struct toolkit_inputs *ret,
 	struct err *err) MUST_CHECK;

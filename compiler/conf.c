@@ -314,9 +314,8 @@ static bool read_conf(struct conf *c, const struct json *root, struct toolkit_in
 	}
 	if (json_get_int(root, "version", 1) > STAGE_VERSION)
 		return err_set(c->err, ERR_INVALID,
-			"version: this gateway reads up to %d; build its image again",
+			"version: this gateway reads up to %d; use the gateway of the operator's release",
 			STAGE_VERSION);
-	ret->stage_version = (int)json_get_int(root, "version", 1);
 	ret->fields = json_get(root, "api");
 	if (ret->fields && !json_is_object(ret->fields))
 		return err_set(c->err, ERR_INVALID, "api: expected fields of an API's spec");
@@ -450,8 +449,7 @@ static void write_hooks(struct arena *a, const struct toolkit_inputs *in, struct
 			conf_fields_write(a, hook_fields, ARRAY_LEN(hook_fields), &in->settings));
 }
 
-/* What is as usual with younger settings is not said: a build of an earlier release reads it, too.
- */
+/* Omits optional settings that have their default values. See STAGE_VERSION for the reason. */
 static struct json *write_settings(struct arena *a, const struct toolkit_settings *s)
 {
 	struct json *o = conf_fields_write(a, settings_fields, ARRAY_LEN(settings_fields), s);
@@ -485,8 +483,7 @@ struct json *toolkit_conf_json(struct arena *a, const struct toolkit_inputs *in)
 		json_set(a, root, "backendJwt",
 			form_write(a, NULL, &assertion_form, in->backend_jwt));
 	json_set(a, root, "api", json_dup(a, in->fields));
-	if (in->stage_version > 1)
-		json_set_int(a, root, "version", in->stage_version);
+	json_set_int(a, root, "version", STAGE_VERSION);
 	if (in->policies)
 		json_set(a, root, "policies", policies_json(a, in->policies));
 	return root;

@@ -6,7 +6,7 @@
  *
  *   api:                                                     # fields of an API's spec
  *     basePath: /orders/v1
- *   version: 2                                               # see STAGE_VERSION; absent: 1
+ *   version: 10                                              # optional; see STAGE_VERSION
  *   settings:
  *     defaultSecurity: default-security-jwt
  *     authHeader: Authorization
@@ -87,8 +87,9 @@ struct json;
 struct toolkit_inputs;
 
 enum {
-	/* The newest version of this file that the gateway reads. A stage has version 1 unless one
-	 * of its settings needs more (ADR 75). */
+	/* The version of this format, which a new setting does not raise. During an upgrade,
+	 * running pods refuse a higher number and unknown fields, so an unset field is never
+	 * written. */
 	STAGE_VERSION = 10,
 };
 

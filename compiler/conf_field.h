@@ -12,7 +12,7 @@ struct json;
 enum field_type {
 	FIELD_TEXT,
 	FIELD_BOOL,
-	FIELD_FLAG, /* a bool that is written only if true, because older gateways refuse its key */
+	FIELD_FLAG, /* a bool that is written only if it is true */
 	FIELD_JSON, /* const struct json *, which the compiler checks */
 	FIELD_U16,
 	FIELD_U32,

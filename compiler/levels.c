@@ -71,8 +71,7 @@ const char *levels_explain_field(const struct model *m, const char *key, enum fi
 
 bool levels_allow_extension(const struct setting_row *row, enum extension_level level)
 {
-	/* Operations ignored the extension before rules had its field, and still do. */
-	if (level == EXTENSION_AT_OPERATION && row->in_rules_since > 0)
+	if (level == EXTENSION_AT_OPERATION && row->is_root_extension)
 		return false;
 	return row->levels & 1U << level;
 }
@@ -84,11 +83,11 @@ const char *levels_locate_extension(
 		return "move it to the operation";
 	if (levels_allow_extension(row, EXTENSION_AT_OPERATION))
 		return "move it to the root or the operation";
-	if (row->in_rules_since > 0 && op)
+	if (row->is_root_extension && op)
 		return arena_printf(a,
 			"add the rule {match: \"%s %.200s\", %s: ...} to spec.operations of the API",
 			method_name(op->method), op->template, row->field);
-	if (row->in_rules_since > 0)
+	if (row->is_root_extension)
 		return arena_printf(a,
 			"set %s in a rule of the API's spec.operations, or move it to the root for the whole API",
 			row->field);

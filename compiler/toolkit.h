@@ -218,7 +218,6 @@ struct toolkit_inputs {
 	/* The inputs are no edit: some release has accepted them. Errors that are newer than that
 	 * release are then warnings, and the contract refuses the calls that are in doubt. */
 	bool is_accepted_revision;
-	int stage_version; /* see compiler/conf.h; 0 counts as 1 */
 };
 
 /* ---- what documents name, without compiling ---- */
@@ -249,18 +248,6 @@ struct toolkit_change {
 	bool is_skipped;  /* no change: the text says why a default does not apply */
 };
 
-/* The lowest version of a stage that has all settings (ADR 75). Zero-initialised needs none. */
-struct stage_need {
-	int version;
-	const char *setting; /* one that needs it, for messages; NULL with version 1 */
-};
-
-static inline void stage_need_raise(struct stage_need *need, int version, const char *setting)
-{
-	if (setting && version > 1 && version > need->version)
-		*need = (struct stage_need){ version, setting };
-}
-
 struct toolkit_scan {
 	struct toolkit_scanned *documents; /* those that could be read */
 	size_t n_documents;
@@ -285,8 +272,7 @@ struct toolkit_scan {
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */
-	struct stage_need need;
-	struct vec changes; /* struct toolkit_change * */
+	struct vec changes;	   /* struct toolkit_change * */
 	struct toolkit_diagnostics diagnostics;
 };
 

@@ -38,7 +38,7 @@ static struct json *policy_manifest(const struct inputs *in)
 		"'spec':{'targetRef':{'group':'','kind':'Service','name':%s},"
 		"'default':{'config':{'type':'HTTPS','httpsHealthCheck':"
 		"{'portSpecification':'USE_FIXED_PORT','port':%l,'requestPath':%s}}}}}",
-		policy_ref(in).name, in->name, in->conf.https_port, health_probe_path(in));
+		policy_ref(in).name, in->name, in->conf.https_port, HEALTH_PROBE_PATH);
 }
 
 /* Writes or deletes the policy. It is deleted only after the HTTPRoute, because an obsolete route

@@ -7,8 +7,8 @@
 
 struct inputs;
 
-/* Returns the path for probes and health checks on the traffic port. */
-const char *health_probe_path(const struct inputs *in);
+/* The path for probes and health checks on the traffic port. */
+#define HEALTH_PROBE_PATH "/health/"
 
 /* Returns whether the API has a route for /health, and no known probe or proxy calls that path. */
 bool health_is_left_to_route(const struct inputs *in);

@@ -4,7 +4,6 @@
 #include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/stage_version.h"
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
@@ -18,8 +17,7 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 {
 	const bool calls_http = route_kind_find(kind)->calls_http(in);
 	const bool is_mutual = api->transport.client_cert == CLIENT_CERT_MANDATORY;
-	const bool knows_scheme = serving_pods(in).trusts_proxy &&
-				  in->image_stage_version >= STAGE_VERSION_CALLERS_SCHEME;
+	const bool knows_scheme = serving_pods(in).trusts_proxy;
 	const char *proxy = kind_info(kind)->kind;
 	const char *place = arena_printf(in->arena, "base path %.200s/", api->base_path);
 

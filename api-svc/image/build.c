@@ -1,14 +1,13 @@
 #include "api-svc/image/build.h"
 
+#include <string.h>
+
 #include "api-svc/expose/health_path.h"
 #include "api-svc/expose/reach.h"
-#include "api-svc/image/known_faults.h"
 #include "api-svc/image/recipe.h"
-#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/pod/variables.h"
 #include "api-svc/workload/target_endpoints.h"
 #include "compiler/bundle.h"
@@ -76,7 +75,6 @@ static const struct policies *limits_of_stage(const struct inputs *in)
 struct toolkit_inputs build_inputs(const struct inputs *in)
 {
 	struct toolkit_settings s = toolkit_settings_default();
-	struct toolkit_inputs ret;
 
 	s.default_security = securities_default(in);
 	s.jwt_header = in->conf.jwt_header;
@@ -94,12 +92,10 @@ struct toolkit_inputs build_inputs(const struct inputs *in)
 	s.redirects_http = in->api.redirects_http;
 	if (targets_have_port(in, s.token_port))
 		s.token_port = 0; /* backends in the pod were there first */
-	ret = (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
+	return (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
 		in->n_securities, in->endpoints, in->n_endpoints, limits_of_stage(in), s,
 		in->certificates, in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
 		.fields = in->scan.fields };
-	ret.stage_version = stage_need_of(in->arena, &ret, &in->scan).version;
-	return ret;
 }
 
 const char *build_version(const struct inputs *in)
@@ -152,12 +148,19 @@ static bool stage_text_make(
 	return false;
 }
 
-/* Any other spec.image may be of an earlier release, and need not fit the documents. */
 bool build_has_tag_of_image(const struct inputs *in, const struct build *b)
 {
-	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
+	return str_eq(conf_tag_hash_find(in->arena, in->api.image),
+		conf_tag_hash(in->arena, b->documents_sha256, b->input_hash));
+}
 
-	return str_ends(name, arena_printf(in->arena, "-%.12s", b->input_hash));
+/* Returns whether the tag of spec.image shows that it was built from other documents. A tag without
+ * a hash shows nothing, so the gateway's launcher has to compare the documents. */
+static bool image_has_other_documents(const struct inputs *in, const struct build *b)
+{
+	const char *hash = conf_tag_hash_find(in->arena, in->api.image);
+
+	return hash && strncmp(hash, b->documents_sha256, TAG_DOCUMENTS_DIGITS) != 0;
 }
 
 /* An upgrade of the operator changes the input hash, so a member also records its bundle's hash. */
@@ -173,18 +176,7 @@ bool build_reproduces_image(const struct inputs *in, const struct build *b)
 		return str_eq(json_get_str(in->rollback.entry, "inputHash"), b->input_hash) ||
 		       str_eq(json_get_str(in->rollback.entry, "documentsHash"),
 			       b->documents_sha256);
-	return build_has_tag_of_image(in, b);
-}
-
-/* Assumes that the image has the API's documents. They need not be valid, since nothing is built.
- */
-static struct check unknown_image_check(
-	const struct inputs *in, const struct toolkit_inputs *inputs)
-{
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct toolkit_diagnostics ignored = { 0 };
-
-	return known_faults_check(in, toolkit_compile(scratch, inputs, &ignored));
+	return conf_tag_hash_find(in->arena, in->api.image) && !image_has_other_documents(in, b);
 }
 
 /* Returns the compiler's inputs. The first scan has judged the policies' defaults without knowing
@@ -204,31 +196,22 @@ static struct toolkit_inputs inputs_fit_stage(struct inputs *in)
 
 void build_compile(struct inputs *in, struct build *ret)
 {
-	struct toolkit_inputs inputs = inputs_fit_stage(in);
+	const struct toolkit_inputs inputs = inputs_fit_stage(in);
 	const struct conf_registry *r = &in->conf.registry;
-	const bool runs_image = !in->api.shared_gateway;
 	const struct contract *c;
-	bool is_own_build;
 
 	if (!bundle_make(in, &inputs, ret))
 		return;
 	ret->recipe = recipe_make(in, ret->documents_sha256);
 	ret->input_hash = input_hash(in->arena, ret);
-	is_own_build = in->api.image && build_has_tag_of_image(in, ret);
-	in->image_stage_version = stage_version_of_image(in, is_own_build);
-	if (is_own_build) /* the settings depend on the version, which only the tag has revealed */
-		inputs = build_inputs(in);
+	if (in->api.image && !in->rollback.entry && image_has_other_documents(in, ret)) {
+		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_MISMATCH,
+			"spec.image %s was built from other documents, overlays or hooks than this API has; apply those that it was built from",
+			in->api.image);
+		return;
+	}
 	if (!stage_text_make(in, &inputs, ret))
 		return;
-	if (runs_image && in->image_stage_version < inputs.stage_version) {
-		stage_version_refuse(in, stage_need_of(in->arena, &inputs, &in->scan));
-		return;
-	}
-	if (runs_image && in->api.image && !is_own_build && in->image_stage_version == 1) {
-		api_policies_refuse_image(in);
-		ret->known_faults = unknown_image_check(in, &inputs);
-		return;
-	}
 	c = toolkit_compile(in->arena, &inputs, &ret->diagnostics);
 	if (!c) {
 		inputs_problem(in, PROBLEM_INVALID, diagnostics_reason(&ret->diagnostics), "%s",
@@ -240,8 +223,8 @@ void build_compile(struct inputs *in, struct build *ret)
 		return;
 	reach_check(in, c);
 	ret->contract = c;
-	ret->known_faults = runs_image ? known_faults_check(in, c) : CHECK_NONE;
 	if (r->type != REGISTRY_NONE && r->repository)
 		ret->image = conf_image(in->arena, r, in->world->root_ref,
-			api_tag_base(in->arena, &in->api, build_version(in)), ret->input_hash);
+			api_tag_base(in->arena, &in->api, build_version(in)),
+			conf_tag_hash(in->arena, ret->documents_sha256, ret->input_hash));
 }

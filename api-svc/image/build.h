@@ -9,7 +9,6 @@
 #include <stdbool.h>
 
 #include "compiler/toolkit.h"
-#include "lib/plan/check.h"
 
 struct build_recipe;
 struct contract;
@@ -32,7 +31,6 @@ struct build {
 	const struct build_recipe *recipe;
 	const char *input_hash;
 	const char *image; /* full name with tag; NULL: no registry is configured */
-	struct check known_faults;
 };
 
 /* What the compiler gets. */

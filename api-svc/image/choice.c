@@ -122,8 +122,9 @@ void image_record(
 			in->rollback.entry ? json_get_str(in->rollback.entry, "builtBy")
 					   : BUILT_BY);
 	}
-	if (image->ref && in->image_stage_version > 1)
-		json_set_int(p->arena, status, "stageVersion", in->image_stage_version);
+	/* A portal of 0.9.0 reads this number while it is being upgraded. */
+	if (image->ref)
+		json_set_int(p->arena, status, "stageVersion", STAGE_VERSION);
 	if (image->ref && in->api.shared_gateway)
 		json_set_str(p->arena, status, "documentsHash", b->documents_sha256);
 	json_set(p->arena, p->status, "image", status);

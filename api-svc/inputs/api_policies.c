@@ -1,7 +1,6 @@
 #include "api-svc/inputs/api_policies.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/stage_version.h"
 #include "compiler/bundle.h"
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/setting.h"
@@ -102,13 +101,6 @@ const char *api_policies_names(const struct inputs *in)
 			str_addf(&names, "%s \"%s\"", names.len > 0 ? " and" : "APIPolicy",
 				p->spec.name);
 	return names.len > 0 ? names.ptr : NULL;
-}
-
-void api_policies_refuse_image(struct inputs *in)
-{
-	if (api_policies_names(in))
-		stage_version_refuse(
-			in, (struct stage_need){ STAGE_VERSION_POLICIES, api_policies_names(in) });
 }
 
 const char *api_policies_hash(const struct inputs *in)

@@ -20,10 +20,6 @@ bool api_policies_are_read(const struct inputs *in);
  * rollouts, so that nothing is deployed without that policy. */
 void api_policies_read(struct inputs *in);
 
-/* Adds a problem if a policy is enforced. Call it for an image that ignores policies and may have
- * other documents than the API, so that its compliance cannot be verified. */
-void api_policies_refuse_image(struct inputs *in);
-
 /* Returns a replacement for the value of an environment variable that would weaken a policy's rate
  * limit, or NULL if the value is acceptable. */
 const char *api_policies_correct_variable(

@@ -113,7 +113,6 @@ struct inputs {
 		*policies;	  /* of the tiers that documents name, and of all that tokens may */
 	struct vec missing_tiers; /* const char * */
 
-	int image_stage_version;  /* the newest that the image is known to read */
 	struct vec service_calls; /* of api-svc/inputs/backend_services.c */
 
 	struct vec problems; /* struct problem * */

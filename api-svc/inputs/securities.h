@@ -56,8 +56,8 @@ bool security_has_secrets(const struct toolkit_security *s);
  * sets forwardToken, `name` is the default Security, and that was found in a namespace `ns` other
  * than the operator's.
  *
- * The result is passed to the gateway. Older gateway images cannot read it, so it is not set for
- * APIs that do not need it. */
+ * The result is part of the stage. It is not set for APIs that do not need it, so that their stage
+ * does not depend on the Security's namespace. */
 bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns);
 
 #endif

@@ -14,10 +14,6 @@
 #define ANNOTATION_LOGINS "apim.wso2.com/backend-secrets"
 
 enum {
-	/* The first version of the gateway's settings format with logins other than passwords. */
-	HEADER_AND_TLS_STAGE_VERSION = 3,
-	/* Older images send a login only if it lists all URLs of an endpoint. */
-	EACH_BACKEND_STAGE_VERSION = 8,
 	MAX_URLS_BYTES = 300,
 	HASH_DIGITS = 16,
 };
@@ -68,10 +64,6 @@ static void check_secret(struct inputs *in, const char *name)
 			"Secret \"%s\" of spec.backendSecrets, entry %s", name, err.msg);
 	else if (in->no_credentials)
 		inputs_withhold(in, "Secret", name);
-	else if (login.header || login.certificate)
-		stage_need_raise(&in->scan.need, HEADER_AND_TLS_STAGE_VERSION,
-			arena_printf(in->arena, "the entry %s of Secret \"%s\"",
-				login.header ? "header" : "tls.crt", name));
 }
 
 void logins_read(struct inputs *in)
@@ -145,33 +137,23 @@ struct named_login {
 	struct login login;
 };
 
-/* A member is served by the shared gateway's image, and not by its own. */
-static bool image_decides_for_each_backend(const struct inputs *in)
-{
-	return in->api.shared_gateway || in->image_stage_version >= EACH_BACKEND_STAGE_VERSION;
-}
-
 /* Returns whether the API's gateway applies the login to any URL of the endpoint. */
-static bool login_is_for(
-	const struct inputs *in, const struct login *l, const struct contract_endpoint *e)
+static bool login_is_for(const struct login *l, const struct contract_endpoint *e)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 
-	return login_count_urls(scratch, l, e) >=
-	       (image_decides_for_each_backend(in) ? 1 : e->n_urls);
+	return login_count_urls(scratch, l, e) > 0;
 }
 
-/* Returns the last Secret that applies to this URL of the endpoint and sets the same credential as
+/* Returns the last Secret that applies to this URL and sets the same credential as
  * `rival`, or NULL. The last such Secret is the one that the gateway uses. */
 static const struct named_login *winner_find(const struct inputs *in, const struct vec *logins,
-	const struct contract_endpoint *e, const char *url, const struct login *rival)
+	const char *url, const struct login *rival)
 {
 	const struct named_login *last = NULL;
 
 	vec_foreach (const struct named_login *, l, logins)
-		if (logins_overlap(rival, &l->login) &&
-			login_lists_url(in->arena, &l->login, url) &&
-			login_is_for(in, &l->login, e))
+		if (logins_overlap(rival, &l->login) && login_lists_url(in->arena, &l->login, url))
 			last = l;
 	return last;
 }
@@ -185,11 +167,9 @@ static const struct named_login *secret_find_effective(const struct inputs *in,
 
 	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
 		e++) {
-		if (!login_is_for(in, &l->login, e))
-			continue;
 		for (size_t i = 0; i < e->n_urls && winner != l; i++)
 			if (login_lists_url(in->arena, &l->login, e->urls[i]))
-				winner = winner_find(in, logins, e, e->urls[i], &l->login);
+				winner = winner_find(in, logins, e->urls[i], &l->login);
 	}
 	return winner;
 }
@@ -217,13 +197,13 @@ static const char *unlisted_backends(const struct inputs *in, const struct vec *
 
 	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
 		e++) {
-		if (e->key_manager || (is_used && !login_is_for(in, l, e)))
+		if (e->key_manager || (is_used && !login_is_for(l, e)))
 			continue;
 		for (size_t i = 0; i < e->n_urls; i++) {
 			struct contract_target t;
 			struct err ignored;
 
-			if (!winner_find(in, logins, e, e->urls[i], l) &&
+			if (!winner_find(in, logins, e->urls[i], l) &&
 				!url_has_own_secret(a, logins, e, e->urls[i]) &&
 				contract_target_parse(a, e->urls[i], &t, &ignored))
 				json_set_bool(a, origins,
@@ -244,11 +224,7 @@ static void secret_note_unused(struct inputs *in, const struct vec *logins,
 	const struct named_login *winner = secret_find_effective(in, logins, l, c);
 	const char *unlisted = unlisted_backends(in, logins, &l->login, c, winner != NULL);
 
-	if (!winner && !image_decides_for_each_backend(in))
-		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
-			"no backend gets Secret \"%s\": list all URLs of an endpoint in its entry backends",
-			l->name);
-	else if (!winner)
+	if (!winner)
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"no backend gets Secret \"%s\": its entry backends does not list %s; correct the entry, or remove the Secret",
 			l->name, *unlisted ? unlisted : "any backend of the API");
@@ -280,7 +256,7 @@ static bool url_note_login(struct inputs *in, const struct vec *logins,
 	const struct contract_endpoint *e, const char *url)
 {
 	const struct named_login *secret =
-		winner_find(in, logins, e, url, &(struct login){ .header = "Authorization" });
+		winner_find(in, logins, url, &(struct login){ .header = "Authorization" });
 
 	if (secret &&
 		(e->password || (e->username && !str_eq(e->username, secret->login.username))))
@@ -324,7 +300,7 @@ static const char *authorization_source(const struct inputs *in, const struct co
 	struct err ignored;
 
 	vec_foreach (const char *, name, &in->api.backend_secrets)
-		if (login_of(in, name, &login, &ignored) && login_is_for(in, &login, e) &&
+		if (login_of(in, name, &login, &ignored) && login_is_for(&login, e) &&
 			login_sets_header(&login, span_of("authorization")))
 			return arena_printf(
 				in->arena, "Secret \"%s\" of spec.backendSecrets", name);

@@ -2,7 +2,6 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/deny_lists.h"
 #include "api-svc/pod/pod.h"
@@ -119,13 +118,10 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 static struct json *copy_items(const struct inputs *in, const char *security)
 {
 	struct arena *a = in->arena;
-	struct json *items = json_format(a, "[{'key':%s,'path':%s}]", SECURITY_POLICY_KEY,
-		arena_printf(a, "%s.json", security));
 
-	if (in->image_stage_version >= STAGE_VERSION_IN_PLACE)
-		json_add(items, json_format(a, "{'key':%s,'path':%s}", CREDENTIALS_VERSION,
-					arena_printf(a, "%s.json.version", security)));
-	return items;
+	return json_format(a, "[{'key':%s,'path':%s},{'key':%s,'path':%s}]", SECURITY_POLICY_KEY,
+		arena_printf(a, "%s.json", security), CREDENTIALS_VERSION,
+		arena_printf(a, "%s.json.version", security));
 }
 
 /* The gateway reads them again when they change: Kubernetes renews mounted Secrets in place. */
@@ -134,11 +130,9 @@ void credentials_fill(const struct inputs *in, struct pod *pod)
 	const struct vec used = wanted(in);
 	struct arena *a = in->arena;
 	struct json *sources = json_array(a);
-	struct json *deny_lists = deny_lists_source(in);
 
 	/* While a Security changes its type, both Secrets have its file. The later source wins. */
-	if (deny_lists)
-		json_add(sources, deny_lists);
+	json_add(sources, deny_lists_source(in));
 	vec_foreach (const char *, security, &used)
 		json_add(sources, json_format(a, "{'secret':{'name':%s,'items':%j}}",
 					  names_credentials(a, in->name, security),

@@ -8,7 +8,6 @@
 #include "api-svc/inputs/membership.h"
 #include "api-svc/inputs/portal_status.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "compiler/bundle.h"
@@ -40,7 +39,8 @@ static const struct json *live_secret(const struct inputs *in)
 	return world_get(in->world, KIND_SECRET, in->ns, secret_name(in));
 }
 
-struct vec deny_lists_securities(const struct inputs *in)
+/* Returns the names (const char *) of the Securities in the live Secret. */
+static struct vec deny_lists_securities(const struct inputs *in)
 {
 	struct vec names = { 0 };
 
@@ -185,17 +185,5 @@ void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 struct json *deny_lists_source(const struct inputs *in)
 {
-	if (in->image_stage_version < STAGE_VERSION_DENY)
-		return NULL;
 	return json_format(in->arena, "{'secret':{'name':%s}}", secret_name(in));
-}
-
-bool deny_lists_are_mounted(const struct inputs *in, const struct json *pod)
-{
-	const struct json *volume = pod_member(pod, "volumes", POD_CREDENTIALS_VOLUME);
-
-	json_foreach (source, json_path(volume, "projected", "sources", NULL))
-		if (str_eq(json_get_str(json_get(source, "secret"), "name"), secret_name(in)))
-			return true;
-	return false;
 }

@@ -30,17 +30,11 @@ void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out);
  * other than a shared key. The entry never contains that key. */
 const char *deny_lists_entry(const struct inputs *in, const char *security);
 
-/* Returns the names (const char *) of the Securities in the live Secret. */
-struct vec deny_lists_securities(const struct inputs *in);
-
 /* Returns the Securities (const char *) of which a member has copies of credentials. A member lists
  * them on this Secret, because its SharedGateway may not list Secrets. */
 struct vec deny_lists_credentials(struct arena *a, const struct json *secret);
 
-/* Returns the source for a projected volume, or NULL if the image does not read deny lists. */
+/* Returns the source for a projected volume. */
 struct json *deny_lists_source(const struct inputs *in);
-
-/* Returns whether a live pod or pod template mounts the Secret. */
-bool deny_lists_are_mounted(const struct inputs *in, const struct json *pod);
 
 #endif

@@ -7,7 +7,6 @@
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/scope_names.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/portal/operations.h"
 #include "api-svc/portal/scopes.h"
 #include "compiler/setting/scope_groups.h"
@@ -163,9 +162,7 @@ static void set_operations(const struct entry *e, struct json *spec, bool includ
 	const struct world *w = e->in->world;
 	const struct json *portal = world_get(w, KIND_CONFIG_MAP, w->system_ns, PORTAL_CONFIG_MAP);
 	const struct operations_source from = { e->contract, e->api, e->root,
-		json_get_str(json_get(portal, "data"), "issuer"), includes_search_text,
-		e->in->api.shared_gateway ||
-			e->in->image_stage_version >= STAGE_VERSION_KEY_LOCATIONS };
+		json_get_str(json_get(portal, "data"), "issuer"), includes_search_text };
 
 	if (e->api)
 		set_list(e->a, spec, "operations", operations_to_json(e->a, &from));

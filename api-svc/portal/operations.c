@@ -105,7 +105,7 @@ static struct json *soap_scopes(
 static struct json *key_json(struct arena *a, const struct operations_source *from,
 	const struct contract_operation *op, const struct contract_scheme *s)
 {
-	const struct key_location k = from->has_key_locations && op->n_key_locations > 0
+	const struct key_location k = op->n_key_locations > 0
 					      ? from->contract->key_locations[op->key_locations[0]]
 					      : scheme_key_location(s);
 	struct json *json = json_format(a, "{'name':%s,'in':%s,'required':%b}", k.name,

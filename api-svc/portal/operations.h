@@ -20,7 +20,6 @@ struct operations_source {
 	const char *portal_issuer;
 	/* Whether to include descriptions and field names, which the portal's search uses. */
 	bool includes_search_text;
-	bool has_key_locations; /* the gateway reads the key locations of operations */
 };
 
 /* Returns spec.operations of a PortalAPI, in the order of the contract. */

@@ -8,7 +8,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/stage/stage.h"
 #include "compiler/bundle.h"
 #include "compiler/policy/policy.h"
@@ -195,31 +194,12 @@ static const char *exclusion_remedy(const struct inputs *in)
 		policy->name);
 }
 
-/* Warns if the API names an image that supports only an older version of the settings. `otherwise`
- * describes the consequence. */
-static void image_require(struct inputs *in, int version, const char *otherwise)
-{
-	if (in->image_stage_version > 0 && in->image_stage_version < version)
-		finding_add(&in->findings, FINDING_ADJUSTED,
-			in->rollback.entry ? "spec.rollbackTo" : "spec.image",
-			"%s, because the image is not known to have stageVersion %d; %s", otherwise,
-			version,
-			in->rollback.entry ? "end the rollback"
-					   : "name a newer image, and set spec.imageStageVersion");
-}
-
 void plans_check_credentials(struct inputs *in, const struct contract *contract)
 {
 	if (in->api.portal.plans.n > 0 && gateway_excludes_portal(in, contract))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.portal.plans",
 			"has no effect, because the gateway does not accept the portal's keys and tokens; %s, or remove the plans",
 			exclusion_remedy(in));
-	if (portal_issuer_get(in))
-		image_require(in, STAGE_VERSION_SUSPENSIONS,
-			"the gateway may ignore the portal's suspensions and revocations");
-	if (in->api.portal.plans.n > 0)
-		image_require(in, STAGE_VERSION_LIVE_PLANS,
-			"keys and tokens keep the plan that they were issued with");
 }
 
 /* ---- the PortalAPI ---- */

@@ -5,11 +5,9 @@
 
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/entry.h"
-#include "api-svc/portal/live_list.h"
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/scopes.h"
 #include "api-svc/portal/status.h"
@@ -212,7 +210,7 @@ static void portal_apis_apply(
 			0);
 		vec_add(p->arena, &specs, spec);
 	}
-	portal_status_set(p, in, &specs, !gateway_reads_old_list(in));
+	portal_status_set(p, in, &specs);
 }
 
 /* Reports the PortalAPIs that remain listed while the API's spec is invalid. */
@@ -223,7 +221,7 @@ static void listed_report(struct plan *p, const struct inputs *in)
 
 	while ((live = world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, specs.n))))
 		vec_add(p->arena, &specs, json_dup(p->arena, json_get(live, "spec")));
-	portal_status_set(p, in, &specs, !gateway_reads_old_list(in));
+	portal_status_set(p, in, &specs);
 }
 
 /* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
@@ -291,12 +289,11 @@ static const char *live_value(const struct inputs *in, const char *name)
 	return NULL;
 }
 
-/* Returns whether the pods' keys lack the mark of the key for API keys, although the portal sets it
- * and the pods would read it. */
-static bool key_mark_is_missing(const struct inputs *in, const char *live, const char *announced)
+/* Returns whether the pods' keys lack the mark of the key for API keys, although the portal sets
+ * it. */
+static bool key_mark_is_missing(const char *live, const char *announced)
 {
-	return (in->is_shared_gateway || in->image_stage_version >= STAGE_VERSION_KEY_MARK) &&
-	       strstr(announced, PORTAL_JWK_API_KEYS) && !strstr(live, PORTAL_JWK_API_KEYS);
+	return strstr(announced, PORTAL_JWK_API_KEYS) && !strstr(live, PORTAL_JWK_API_KEYS);
 }
 
 /* Returns the portal's public keys for pods that start while the portal is down. Changing this
@@ -312,7 +309,7 @@ static const char *startup_keys(const struct inputs *in, const char *announced)
 	const char *signing_kid = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
 
 	if (!announced || !signing_kid ||
-		(live && strstr(live, signing_kid) && !key_mark_is_missing(in, live, announced)))
+		(live && strstr(live, signing_kid) && !key_mark_is_missing(live, announced)))
 		return live;
 	return announced;
 }

@@ -60,8 +60,7 @@ static const char *states_text(struct arena *a, const struct json *documents)
 	return text;
 }
 
-void portal_status_set(
-	struct plan *p, const struct inputs *in, const struct vec *specs, bool blocks_subscriptions)
+void portal_status_set(struct plan *p, const struct inputs *in, const struct vec *specs)
 {
 	struct arena *a = p->arena;
 	struct json *documents = json_array(a);
@@ -72,6 +71,6 @@ void portal_status_set(
 	vec_foreach (const struct json *, spec, specs)
 		json_add(documents, document_status(a, spec, settings_find(in, spec)));
 	json_set(a, p->status, "portal",
-		json_format(a, "{'state':%s,'documents':%j,%s:%b}", states_text(a, documents),
-			documents, PORTAL_BLOCKS_SUBSCRIPTIONS, blocks_subscriptions));
+		json_format(a, "{'state':%s,'documents':%j,%s:true}", states_text(a, documents),
+			documents, PORTAL_BLOCKS_SUBSCRIPTIONS));
 }

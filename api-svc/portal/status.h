@@ -14,7 +14,6 @@ void portal_status_need(const struct inputs *in, struct needs *n);
 
 /* Sets the status from the specs (struct json *) of the PortalAPIs. This does nothing under a
  * portal of an earlier release, whose overrides are unknown. */
-void portal_status_set(struct plan *p, const struct inputs *in, const struct vec *specs,
-	bool blocks_subscriptions);
+void portal_status_set(struct plan *p, const struct inputs *in, const struct vec *specs);
 
 #endif

@@ -23,10 +23,6 @@
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 
-enum {
-	SINCE_FORWARD_TOKEN = 5, /* the first stage version with forwardToken */
-};
-
 void policy_stage_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec securities = api_policies_objects(in, "security");
@@ -81,9 +77,6 @@ static bool security_put(const struct inputs *in, const char *name, struct toolk
 
 	if (!securities_get_public(in, name, &all[0]))
 		return false;
-	/* Only forwardToken needs is_own_default, and older images would refuse that member. */
-	if (stage->stage_version < SINCE_FORWARD_TOKEN)
-		all[0].is_own_default = false;
 	for (size_t i = 0; i < stage->n_securities; i++)
 		if (!str_eq(stage->securities[i].name, name))
 			all[n++] = stage->securities[i];
@@ -210,17 +203,10 @@ static bool stage_update(
 	const struct inputs *in, const char *revision, struct toolkit_inputs *stage)
 {
 	const bool is_outdated = !revision_has_policies(in, revision);
-	struct toolkit_scan scan = { 0 };
 
 	if (is_outdated && !policies_replace(in, stage))
 		return false;
-	if (!objects_put(in, is_outdated, stage))
-		return false;
-	/* The documents are not scanned here, so the stage's present version stands in for what
-	 * they need. */
-	scan.need = (struct stage_need){ stage->stage_version, "the accepted stage" };
-	stage->stage_version = stage_need_of(in->arena, stage, &scan).version;
-	return true;
+	return objects_put(in, is_outdated, stage);
 }
 
 enum policy_stage_result policy_stage_make(

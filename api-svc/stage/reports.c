@@ -14,10 +14,6 @@
 
 #define SHARED_PODS LABEL_SHARED_GATEWAY "="
 
-enum {
-	HTTP_NOT_FOUND = 404,
-};
-
 void reports_need(const struct inputs *in, struct needs *n)
 {
 	if (in->gateways.has_own_pods)
@@ -45,7 +41,6 @@ static struct report *report_read(const struct world *w, const struct object *po
 			json_get_str(status_condition(pod->json, "Ready"), "status"), "True"),
 		.body = json_get(response, "body"),
 		.error = json_get_str(response, "error"),
-		.lacks_stage_endpoint = json_get_int(response, "status", 0) == HTTP_NOT_FOUND,
 	};
 	return r;
 }

@@ -24,8 +24,6 @@ struct report {
 	bool is_ready;
 	const struct json *body;
 	const char *error; /* why the pod has not responded */
-	/* The pod runs an older image, which reads its settings only at startup. */
-	bool lacks_stage_endpoint;
 };
 
 /* Requests the pods of all gateways that have the API. */

@@ -5,7 +5,6 @@
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/stage/reports.h"
@@ -21,7 +20,6 @@
 #define ANNOTATION_STAGE "apim.wso2.com/stage"
 #define ANNOTATION_DOCUMENTS "apim.wso2.com/documents-sha256"
 #define ANNOTATION_LISTENERS "apim.wso2.com/listeners" /* a change of nginx.conf rolls the pods */
-#define ANNOTATION_OLD_IMAGE "apim.wso2.com/image-needs-rollouts"
 #define ANNOTATION_UNCONFIRMED "apim.wso2.com/replaces-unconfirmed"
 #define STAGE_FOLDER "/etc/gateway/stage"
 
@@ -153,7 +151,7 @@ static void file_add(struct pod *pod, struct json *items, const char *path, cons
 }
 
 /* Puts the stage into annotations of the pod template, and mounts them as files with the downward
- * API. Every edit then replaces the pods, which is needed for images that cannot reload. */
+ * API. Every edit then replaces the pods. */
 void stage_fill_template(const struct stage *stage, struct pod *pod)
 {
 	struct json *items = json_array(pod->arena);
@@ -169,32 +167,6 @@ void stage_fill_template(const struct stage *stage, struct pod *pod)
 	pod_add_variable(pod, "GATEWAY_REVISION", stage->revision);
 }
 
-/* Returns whether a pod has shown that the image cannot reload its stage. mgwRuntimeImg may name
- * the gateway of an earlier release, and spec.imageStageVersion may be wrong. Such pods would
- * ignore every edit. */
-static bool image_has_proved_old(const struct inputs *in, const struct image *image)
-{
-	const char *container = names_gateway_container(in->arena, in->name);
-	const char *id_on_nodes =
-		conf_image_on_nodes(in->arena, &in->conf.registry, image_id(image));
-	const struct vec reports = reports_read(in->world);
-
-	vec_foreach (const struct report *, r, &reports) {
-		const char *pod_image =
-			json_get_str(pod_member(r->pod, "containers", container), "image");
-
-		if (r->lacks_stage_endpoint && pod_image && str_ends(pod_image, id_on_nodes))
-			return true;
-	}
-	/* The pod template records an earlier proof, which outlasts the pods that gave it. */
-	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));
-}
-
-bool stage_image_has_proved_old(const struct json *pod)
-{
-	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
-}
-
 /* Returns the name of the last Secret whose new settings no pod could confirm, or NULL. Putting
  * that name into the pod template forces a rollout. */
 static const char *unconfirmed_secret(const struct inputs *in)
@@ -207,36 +179,16 @@ static const char *unconfirmed_secret(const struct inputs *in)
 	return meta_annotation(live_template(in), ANNOTATION_UNCONFIRMED);
 }
 
-/* Returns what the image writes into nginx.conf. An older one has the response cache only if a
- * document turns it on. */
-static const char *listeners_text(const struct inputs *in, const struct contract *c)
-{
-	const char *text = contract_listener_text(in->arena, c);
-	bool caches = false;
-
-	if (in->image_stage_version >= STAGE_VERSION_CACHE_IN_PLACE)
-		return text;
-	for (size_t i = 0; i < c->n_apis; i++)
-		caches |= c->apis[i].traffic.cache_s > 0;
-	return arena_printf(in->arena, "%s, cache %s", text, caches ? "on" : "off");
-}
-
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod)
 {
 	const struct stage stage = stage_make(in, b, image);
-	const bool is_old = image_has_proved_old(in, image);
 	struct arena *a = in->arena;
 
-	if (is_old)
-		json_set_str(a, pod->annotations, ANNOTATION_OLD_IMAGE, image_id(image));
-	if (is_old || in->image_stage_version < STAGE_VERSION_IN_PLACE) {
-		stage_fill_template(&stage, pod);
-		return;
-	}
 	json_set_str(a, pod->annotations, ANNOTATION_DOCUMENTS, stage.documents_sha256);
 	json_set_str(a, pod->annotations, ANNOTATION_UNCONFIRMED, unconfirmed_secret(in));
-	json_set_str(a, pod->annotations, ANNOTATION_LISTENERS, listeners_text(in, b->contract));
+	json_set_str(
+		a, pod->annotations, ANNOTATION_LISTENERS, contract_listener_text(a, b->contract));
 	/* stage_name_secret adds the Secret to this volume once the pod is complete. */
 	pod->stage = json_format(a, "{'name':%s}", POD_STAGE_VOLUME);
 	pod_mount(pod, pod->stage, STAGE_FOLDER, NULL);

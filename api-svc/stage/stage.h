@@ -2,8 +2,7 @@
  * backends and settings (ADR 48).
  *
  * Each pod template mounts the stage from its own Secret, so edits apply without a restart (ADR
- * 100). Older images cannot reload it. Their stage is part of the pod template, so an edit replaces
- * the pods.
+ * 100). Only a SharedGateway has its own stage in the pod template.
  */
 #ifndef API_SVC_STAGE_STAGE_H
 #define API_SVC_STAGE_STAGE_H
@@ -66,8 +65,7 @@ const char *stage_file(struct arena *a, const struct stage *stage, const char *n
 /* Mounts a stage that is part of the pod template. */
 void stage_fill_template(const struct stage *stage, struct pod *pod);
 
-/* Mounts the stage in the pod: from a Secret if the image can reload it, and otherwise from the pod
- * template. */
+/* Mounts the stage in the pod from a Secret. */
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod);
 
@@ -89,9 +87,5 @@ const char *stage_of_deployment(const struct inputs *in);
 /* Sets status.revision to rolled_out, the revision that all pods serve. During a rollout, pass NULL
  * to keep the previous value. */
 void stage_record(struct plan *p, const char *rolled_out);
-
-/* Returns whether a live pod or pod template has an image that proved older than its declared stage
- * version. */
-bool stage_image_has_proved_old(const struct json *pod);
 
 #endif

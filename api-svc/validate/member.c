@@ -76,9 +76,8 @@ static void image_check(struct inputs *in, const struct build *b)
 {
 	if (in->api.image && !build_reproduces_image(in, b))
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_MISMATCH,
-			"spec.image: shared pods load the API's documents and hooks, so the image's tag must end with their hash, \"-%.12s\"; "
-			"name an image that this version of the operator built from them as NAME:TAG or NAME:TAG@DIGEST, remove the field, " REMEDY,
-			b->input_hash);
+			"spec.image: shared pods load the API's documents and hooks, and only an image's tag shows that it has the same ones; "
+			"name an image that this version of the operator built from them as NAME:TAG or NAME:TAG@DIGEST, remove the field, " REMEDY);
 	else if (in->rollback.entry && !build_reproduces_image(in, b))
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_MISMATCH,
 			"spec.rollbackTo: shared pods load the API's documents and hooks, which do not have this image's hash; apply those that it was built from, remove the field, " REMEDY);

@@ -37,7 +37,7 @@ static struct json *gateway_probe(const struct inputs *in, struct conf_probe tim
 {
 	struct json *p = json_format(in->arena,
 		"{'httpGet':{'path':%s,'port':%l,'scheme':'HTTPS'},'periodSeconds':%l,'timeoutSeconds':%d}",
-		health_probe_path(in), in->conf.https_port, times.period_s, PROBE_TIMEOUT_S);
+		HEALTH_PROBE_PATH, in->conf.https_port, times.period_s, PROBE_TIMEOUT_S);
 
 	if (times.delay_s > 0)
 		json_set_int(in->arena, p, "initialDelaySeconds", times.delay_s);
@@ -55,7 +55,7 @@ static bool metrics_port_may_differ(const struct json *container)
 }
 
 /* Moves the frequent readiness probe to the metrics port, because TLS handshakes would be most of
- * an idle gateway's work. Every released image serves /health there. The template must already have
+ * an idle gateway's work. The template must already have
  * all its variables. */
 static void readiness_probe_move(struct arena *a, struct json *template, const char *gateway)
 {

@@ -10,7 +10,6 @@
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/stage_version.h"
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/variables.h"
 #include "api-svc/portal/scopes.h"
@@ -162,8 +161,6 @@ static void backends_check(
 
 	in.problems = in.service_calls = (struct vec){ 0 };
 	findings_init(&in.findings, in.arena);
-	/* The files cannot tell the version of an image unless they state it. */
-	in.image_stage_version = stage_version_of_image(&in, in.api.image_stage_version == 0);
 	(void)variables_check(&in, contract);
 	k->namesake = backend_services_find_namesake(&in);
 	vec_foreach (const struct finding *, f, &in.findings.all)

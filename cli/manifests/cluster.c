@@ -223,7 +223,6 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 		struct json *spec = json_sub(a, copy, "spec");
 
 		json_remove(spec, "image");
-		json_remove(spec, "imageStageVersion");
 		json_remove(spec, "rollbackTo");
 		json_remove(spec, "namespaces");
 		json_remove(spec, "exceptNamespaces");

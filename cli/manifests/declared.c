@@ -6,7 +6,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/stage_version.h"
 #include "compiler/bundle.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/requirement.h"
@@ -211,13 +210,6 @@ const char *declared_refusal(const struct cluster *c, struct ref api, const char
 		return diagnostics_errors(c->arena, &in.scan.diagnostics);
 	if (!in.scanned)
 		return declared_error(&in);
-	/* Placeholders must not count towards the version that the image needs. */
-	const struct toolkit_inputs known = build_inputs(&in);
-
-	if (!in.api.shared_gateway && stage_version_of_image(&in, false) < known.stage_version) {
-		stage_version_refuse(&in, stage_need_of(c->arena, &known, &in.scan));
-		return ((const struct problem *)in.problems.at[in.problems.n - 1])->message;
-	}
 	struct toolkit_inputs declared = declared_inputs(c, &in);
 
 	declared_complete(&in, &declared, json_array(c->arena));

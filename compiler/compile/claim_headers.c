@@ -135,12 +135,10 @@ static void model_withhold(struct reader *whole, const struct model *m, const st
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (struct model_operation *, op, &p->operations) {
 			struct vec names = withheld_find(m, op, backends);
-			const size_t n_matched = names.n;
 
 			vec_foreach (const char *, name, unmatched)
 				if (!header_rules_set(op->contract.traffic->request_headers, name))
 					name_add(whole->a, &names, name);
-			op->contract.had_forgeable_header = names.n > n_matched;
 			if (names.n > HEADER_RULES_MAX_WITHHELD)
 				reader_refuse(whole, "LimitExceeded",
 					(struct place){ .path = "fromClaims" },

@@ -454,7 +454,6 @@ static void default_key_put(
 	if (!security_is_key(security) || ret->n_scopes == 0 ||
 		!(op->required_scopes || security->has_consumers))
 		return;
-	ret->had_unchecked_scopes = true;
 	ret->requirements = arena_alloc(s->a, sizeof(*ret->requirements));
 	ret->requirements[ret->n_requirements++] = (struct contract_requirement){
 		.schemes = ret->schemes, .n_schemes = 1, .scopes = { ret->scopes, ret->n_scopes }

@@ -518,7 +518,6 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 			return NULL;
 		if (is_listed || pair_check(s, own, other))
 			vec_add(s->a, &found, &other->path);
-		own->op->contract.had_unknown_rival |= other->is_implied;
 	}
 	if (found.n == 0)
 		return NULL;

@@ -151,7 +151,6 @@ static void add_model(
 		.mcp_path = m->mcp ? m->mcp->path : NULL,
 		.hidden = m->hidden,
 	};
-	stage_need_raise(&ret->need, m->need.version, m->need.setting);
 	ret->forwards_token |= forward_token_is_used(m);
 	ret->n_with_cost += m->contract.cost != COST_NOWHERE;
 	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;

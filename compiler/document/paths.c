@@ -113,7 +113,6 @@ static void spanning_mark(struct model *m, const struct vec *parameters, struct 
 				path->template);
 		else
 			path->spanning = segment;
-		stage_need_raise(&m->need, 4, EXTENSION_MULTI_SEGMENT);
 	}
 }
 

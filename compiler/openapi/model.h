@@ -198,13 +198,11 @@ struct model {
 	struct reader reader;
 	const struct setting_row *settings; /* the table of extension.c */
 	size_t n_settings;
-	struct place fields; /* of the API */
-	struct vec rules;    /* struct model_rule * */
-	struct vec routes;   /* struct model_route * */
-	struct vec policies; /* of policy/apply.c, the weakest first */
-	struct vec changes;  /* struct toolkit_change * */
-	struct stage_need need;
-	struct stage_need policy_need;	    /* if the stage has the policies */
+	struct place fields;		    /* of the API */
+	struct vec rules;		    /* struct model_rule * */
+	struct vec routes;		    /* struct model_route * */
+	struct vec policies;		    /* of policy/apply.c, the weakest first */
+	struct vec changes;		    /* struct toolkit_change * */
 	struct model_security *securities;  /* x-apim-security, or NULL */
 	struct model_endpoint *backends;    /* x-apim-backends; NULL: none */
 	struct model_endpoint *production;  /* what operations inherit; may be NULL */

@@ -19,11 +19,6 @@
 
 #define EXTENSION "x-apim-removed"
 
-enum {
-	/* The first version of the gateway's settings format that supports multiSegment. */
-	MULTI_SEGMENT_STAGE_VERSION = 5,
-};
-
 struct served_path {
 	const char *key; /* of `paths` */
 	const char *shape;
@@ -264,7 +259,7 @@ void removed_record(struct draft *d, const struct json *original)
 		if (!remaining && path_is_replaced(d, &before, &after, &removed))
 			continue;
 		/* Omit multiSegment, because the path's remaining operations still declare it.
-		 * Older gateway images can read the entry only without it. */
+		 * Stored images have the hash of a bundle without it. */
 		if (remaining && remaining->multi_segment)
 			removed.multi_segment = NULL;
 		for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
@@ -285,9 +280,8 @@ void removed_record(struct draft *d, const struct json *original)
 /* ---- hiding ---- */
 
 static void multi_segment_restore(
-	struct model *m, struct place entry, const char *template, struct model_path *p)
+	struct reader *r, struct place entry, const char *template, struct model_path *p)
 {
-	struct reader *r = &m->reader;
 	const struct place name = place_get(r, entry, "multiSegment");
 	const uint32_t segment = parameter_segment(r->a, template, json_str(name.at));
 
@@ -296,8 +290,6 @@ static void multi_segment_restore(
 			"expected the name of a parameter of %.200s", template);
 	else if (!p->spanning)
 		p->spanning = segment;
-	stage_need_raise(&m->need, MULTI_SEGMENT_STAGE_VERSION,
-		"a removed operation with " EXTENSION_MULTI_SEGMENT);
 }
 
 /* Reads one entry of x-apim-removed and marks its method as hidden, adding the path if necessary.
@@ -332,7 +324,7 @@ static void route_hide(struct model *m, struct place entry, struct map *by_shape
 	p->hidden |= method;
 	p->removed |= method;
 	if (json_is_object(entry.at))
-		multi_segment_restore(m, entry, template, p);
+		multi_segment_restore(&m->reader, entry, template, p);
 }
 
 static int paths_compare(const void *x, const void *y)

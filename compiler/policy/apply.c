@@ -14,7 +14,6 @@
 #include "lib/json/json.h"
 
 enum {
-	SECOND_SERVICE_VERSION = 7, /* older gateways would drop the API's own service */
 	MAX_COMPARED_CHANGES = 256, /* limits the search for duplicates across documents */
 };
 
@@ -31,8 +30,6 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 
 	r.diagnostics = &found;
 	r.is_after_policies = true;
-	stage_need_raise(&m->need, row->in_policies_since,
-		arena_printf(r.a, "%s of an APIPolicy", row->field));
 	/* An unknown member is an error in a field, but must remain a warning if it came from a
 	 * document. */
 	setting_read(row, &(struct setting){ &r, m, op,
@@ -81,8 +78,6 @@ static void own_service_keep(struct model *m)
 	precedence_merge_defaults(&s, NULL, &own);
 	value_read(m, NULL, s.row, own.value);
 	m->contract.second_authorization = m->contract.authorization;
-	stage_need_raise(&m->policy_need, SECOND_SERVICE_VERSION,
-		"asking the API's forward service in addition to an APIPolicy's");
 }
 
 /* Applies the policies to forwardToken. Only a policy can forward the tokens of a shared Security.
@@ -287,10 +282,6 @@ struct json *policy_export(
 			if (!changes_contain(&ret->changes, c))
 				vec_add(a, &ret->changes, c);
 		}
-	vec_foreach (const struct model *, m, models)
-		if (is_changed)
-			stage_need_raise(
-				&ret->need, m->policy_need.version, m->policy_need.setting);
 	json_foreach (p, json_get(fields, FIELD_API_POLICIES))
 		if (!json_get_bool(p, "report", false))
 			json_add(enforced, json_dup(a, p));

@@ -1,11 +1,10 @@
 /* An APIPolicy has `defaults`, which an API may replace, and `overrides`, which it may not.
  * Policies reach the compiler as an extra member of the API's "fields", the settings in its spec.
- * Gateways get those fields in the "stage", their versioned settings file. apply.c does the
+ * Gateways get those fields in the "stage", their settings file. apply.c does the
  * merging. */
 #include "compiler/policy/policy.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "compiler/extension.h"
 #include "compiler/levels.h"
@@ -15,12 +14,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-
-/* The stage version that a gateway must support for each feature of policies. */
-enum {
-	SINCE_POLICIES = 3,
-	SINCE_SETTLING = 5, /* the gateway itself drops defaults that conflict with the API */
-};
 
 enum {
 	MAX_NAMES = 512, /* bytes of the list of all settings */
@@ -72,9 +65,8 @@ static void member_refuse(struct model *m, struct place p)
 		     : arena_printf(r->a, "; remove it, or write one of %s", rows_text(r->a, m)));
 }
 
-/* Checks defaults or overrides by reading them into a throwaway model. Returns the lowest stage
- * version that supports them. */
-static int settings_check(struct reader *r, struct place p)
+/* Checks defaults or overrides by reading them into a throwaway model. */
+static void settings_check(struct reader *r, struct place p)
 {
 	struct model scratch = { .reader = *r };
 
@@ -88,10 +80,8 @@ static int settings_check(struct reader *r, struct place p)
 		}
 		if (row->levels & SETTING_NAMES_OBJECTS)
 			names_check(r, place_member(r, p, v));
-		stage_need_raise(&scratch.need, row->in_policies_since, row->field);
 		setting_read(row, &(struct setting){ r, &scratch, .p = place_member(r, p, v) });
 	}
-	return scratch.need.version;
 }
 
 /* Requires a method and a path in each entry. The author of a document chooses its operationIds and
@@ -246,8 +236,6 @@ const struct json *policy_pin_security(
 		json_add(policies, policy);
 		if (!str_eq(json_get_str(policy, "name"), provider->name))
 			continue;
-		/* Store the default as an override, which also works in older images that ignore
-		 * pinnedDefault. */
 		json_set(a, json_sub(a, policy, "overrides"), "security",
 			json_dup(a, json_get(provider->defaults, "security")));
 		json_set_str(a, policy, "pinnedDefault", "security");
@@ -257,41 +245,6 @@ const struct json *policy_pin_security(
 }
 
 /* ---- replacing the policies of a stage ---- */
-
-static int settings_stage_version(struct arena *a, const struct json *settings)
-{
-	struct toolkit_diagnostics ignored = { 0 };
-	struct reader r = { .a = a, .diagnostics = &ignored, .document = "" };
-
-	return settings_check(
-		&r, (struct place){ .path = "spec", .at = settings, .is_field = true });
-}
-
-/* Returns whether the policy has a default that is not yet in the stage's fields and could conflict
- * with the API. Only maps can conflict. */
-static bool policy_has_new_default(const struct api_policy *p, const struct json *fields)
-{
-	const struct json *staged_defaults = NULL;
-
-	json_foreach (earlier, json_get(fields, FIELD_API_POLICIES))
-		if (str_eq(json_get_str(earlier, "name"), p->name))
-			staged_defaults = json_get(earlier, "defaults");
-	json_foreach (v, p->defaults)
-		if (json_is_object(v) && !json_equal(v, json_get(staged_defaults, json_key(v))))
-			return true;
-	return false;
-}
-
-static int policy_stage_version(
-	struct arena *a, const struct api_policy *p, const struct json *fields)
-{
-	const int of_defaults = settings_stage_version(a, p->defaults);
-	const int of_overrides = settings_stage_version(a, p->overrides);
-	const int of_settings = MAX(of_defaults, of_overrides);
-	const int min = policy_has_new_default(p, fields) ? SINCE_SETTLING : SINCE_POLICIES;
-
-	return MAX(min, of_settings);
-}
 
 /* The mark "unsettled" means that nobody has checked yet whether a default conflicts with the API.
  */
@@ -303,13 +256,11 @@ void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, cons
 	vec_foreach (const struct selected_policy *, p, list) {
 		if (p->error || p->spec.is_report)
 			continue;
-		const int version = policy_stage_version(a, &p->spec, stage->fields);
 		struct json *policy = policy_json(a, &p->spec);
 
 		if (p->spec.defaults)
 			json_set_bool(a, policy, "unsettled", true);
 		json_add(policies, policy);
-		stage->stage_version = MAX(stage->stage_version, version);
 	}
 	json_set(a, fields, FIELD_API_POLICIES, json_first(policies) ? policies : NULL);
 	stage->fields = json_first(fields) ? fields : NULL;

@@ -41,9 +41,8 @@ struct vec policy_objects(
 const struct json *policy_pin_security(
 	struct arena *a, const struct json *fields, const struct vec *list);
 
-/* Replaces the policies in a stage (the settings that a gateway's pods get), and raises the stage's
- * version if the policies need that. No documents are read, so the gateway has to decide which
- * defaults to skip (compile/defaults.h). */
+/* Replaces the policies in a stage (the settings that a gateway's pods get). No documents are read,
+ * so the gateway has to decide which defaults to skip (compile/defaults.h). */
 void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, const struct vec *list);
 
 /* Returns whether these fields are from policy_replace_in_stage. */

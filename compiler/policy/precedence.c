@@ -4,7 +4,6 @@
 
 #include "compiler/policy/attached.h"
 #include "compiler/policy/displaced.h"
-#include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -83,16 +82,8 @@ void precedence_merge_defaults(
 		const struct json *by_key =
 			policy_merge_authors(a, s->row, origin_add(s, p, true, ret), ret->value);
 
-		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT) {
+		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
 			merged_update(s, p, by_key, ret);
-			continue;
-		}
-		/* The default does not apply. Older gateways would merge it by key, so require a
-		 * newer one if that makes a difference. */
-		if (s->path && !json_equal(by_key, ret->value))
-			stage_need_raise(&s->m->policy_need, EXTENDED_POLICIES_VERSION,
-				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
-					s->row->field, p->name));
 	}
 }
 
@@ -204,16 +195,6 @@ const struct model_policy *precedence_find_first_service(
 			    policy_own_service(m), json_get(p->overrides, "authorization"))
 		       ? p
 		       : NULL;
-}
-
-void precedence_merge_services(
-	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret)
-{
-	precedence_merge_policies(s, trial, ret);
-	/* Older gateways would merge even those members by key that do not apply here. */
-	vec_foreach (const struct setting_origin *, o, &ret->origins)
-		if (s->path && o->policy)
-			authorization_raise_need(s->m->reader.a, o->value, &s->m->policy_need);
 }
 
 struct merged policy_merge_authorization(struct model *m, const struct model_policy *trial)

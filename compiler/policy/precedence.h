@@ -7,12 +7,6 @@
 
 #include "compiler/setting/setting.h"
 
-enum {
-	/* The first version of the gateway's settings format (the "stage") in which a policy can
-	 * name objects, and an API's value can replace a default as a whole. */
-	EXTENDED_POLICIES_VERSION = 4,
-};
-
 /* One setting of the root or of an operation, while policies are applied to it. */
 struct policy_subject {
 	struct model *m;
@@ -67,10 +61,6 @@ void precedence_merge_cache(
 
 /* Merges `headers`, on which a policy's `cors` and `authorization` have an effect, too. */
 void precedence_merge_headers(
-	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);
-
-/* Merges `authorization`, and raises the stage version that the policies need. */
-void precedence_merge_services(
 	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);
 
 /* Returns the policy whose service is asked before the API's own, or NULL. */

@@ -12,8 +12,6 @@
 #include "lib/json/json.h"
 
 enum {
-	ROUTES_STAGE_VERSION = 9,
-	UNDOCUMENTED_STAGE_VERSION = 10,
 	MAX_PATH_BYTES = 1024,
 	DEFAULT_METHODS = METHOD_GET | METHOD_POST | METHOD_PUT | METHOD_PATCH | METHOD_DELETE |
 			  METHOD_OPTIONS,
@@ -84,7 +82,6 @@ static void undocumented_read(struct model *m, struct place p, struct model_rout
 {
 	if (!p.at)
 		return;
-	stage_need_raise(&m->need, UNDOCUMENTED_STAGE_VERSION, place_settle(&m->reader, p).path);
 	route->takes_undocumented = value_flag(&m->reader, p);
 	m->contract.has_partial_document |= route->takes_undocumented && !m->is_stub;
 }
@@ -236,7 +233,6 @@ void route_list_parse(struct model *m)
 	}
 	const struct map documented = model_paths_by_shape(r->a, m);
 
-	stage_need_raise(&m->need, ROUTES_STAGE_VERSION, "spec.routes");
 	json_foreach (v, list.at) {
 		struct model_route *route = route_read(m, place_element(r, list, i++, v));
 

@@ -214,7 +214,6 @@ static void certificate_restrict(struct model *m, struct model_operation *op)
 	if (!op->optional || (!has_scopes && op->contract.claims.n == 0))
 		return;
 	op->optional = false;
-	op->contract.had_unchecked_scopes = op->contract.claims.n == 0;
 	reader_warn(&m->reader, "GuardCannotBeMet", op->place,
 		"needs %s, which a client certificate does not have, so callers need further credentials; "
 		"confirm this with x-wso2-application-security: {optional: false} on the operation",

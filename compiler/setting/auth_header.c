@@ -58,8 +58,6 @@ void auth_header_read(const struct setting *s)
 		reader_refuse(s->r, "InvalidSetting", name,
 			"\"%.60s\" is reserved for the gateway; choose a name such as X-Auth-Token",
 			api->auth_header);
-	/* The object form needs a gateway image with stageVersion 3 or later. */
-	stage_need_raise(&s->m->need, 3, place_settle(s->r, s->p).path);
 }
 
 static const char *cookie_or_query_name_read(struct reader *r, struct place p)

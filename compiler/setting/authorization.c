@@ -10,13 +10,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	FORWARD_STAGE_VERSION = 6,
-};
-
-/* The members of forward authentication. They decide how the service's response is read. */
-static const char *const forward_members[] = { "protocol", "responseHeaders", "signInUrl" };
-
 static enum authorization_protocol protocol_read(struct reader *r, struct place p)
 {
 	if (str_eq(json_str(p.at), "forward"))
@@ -108,14 +101,6 @@ static void forward_members_read(const struct setting *s, struct contract_author
 		reader_refuse(s->r, "InvalidSetting", sign_in, "%s", err.msg);
 }
 
-void authorization_raise_need(struct arena *a, const struct json *value, struct stage_need *need)
-{
-	for (size_t i = 0; i < ARRAY_LEN(forward_members); i++)
-		if (json_get(value, forward_members[i]))
-			stage_need_raise(need, FORWARD_STAGE_VERSION,
-				arena_printf(a, "authorization.%s", forward_members[i]));
-}
-
 void authorization_read_setting(const struct setting *s)
 {
 	static const char *const known[] = { "url", "timeoutMs", "headers", "protocol",
@@ -132,7 +117,6 @@ void authorization_read_setting(const struct setting *s)
 					 : AUTHORIZATION_DEFAULT_MS;
 	headers_read(s, place_get(s->r, s->p, "headers"), request_header_error, &service->headers);
 	forward_members_read(s, service);
-	authorization_raise_need(s->r->a, s->p.at, &s->m->need);
 }
 
 static void cookies_check(struct model *m, const struct contract_authorization *service)

@@ -6,9 +6,6 @@
 
 void authorization_read_setting(const struct setting *s);
 
-/* Raises `need` to the first stage version that knows all members of the value. */
-void authorization_raise_need(struct arena *a, const struct json *value, struct stage_need *need);
-
 /* Warns if a sign-in can never succeed. Call it after the policies are applied. */
 void authorization_check_sign_in(struct model *m);
 

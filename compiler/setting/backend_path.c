@@ -11,10 +11,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	REST_STAGE_VERSION = 9,
-};
-
 /* Records which segment of the operation's path supplies the parameter. */
 static bool source_add(const struct setting *s, struct span parameter, struct backend_path *to)
 {
@@ -93,7 +89,6 @@ static bool rest_read(const struct setting *s, struct backend_path *p)
 		return reader_refuse(s->r, "InvalidSetting", s->p,
 			"may have a * only at its end, and only for a path that ends with /*; remove it");
 	p->sources[p->n_sources++] = contract_template_segment(own, strchr(own, '\0'));
-	stage_need_raise(&s->m->need, REST_STAGE_VERSION, "a * in backendPath");
 	return true;
 }
 

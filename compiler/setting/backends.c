@@ -13,8 +13,6 @@
 enum {
 	DEFAULT_FAILURES = 5,
 	DEFAULT_EJECTION_S = 30,
-	/* The first version of the gateway's settings format that supports `when`. */
-	WHEN_STAGE_VERSION = 3,
 	FIRST_CLIENT_ERROR = 400,
 	FIRST_SERVER_ERROR = 500,
 	LAST_SERVER_ERROR = 599,
@@ -121,7 +119,6 @@ static void when_read(const struct setting *s, struct place p, struct model_endp
 				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
 				earlier->url);
 	c->whens[c->n_whens++] = when;
-	stage_need_raise(&s->m->need, WHEN_STAGE_VERSION, place_settle(s->r, p).path);
 }
 
 /* Returns the endpoint for a list of backends, or NULL if no entry is valid. */

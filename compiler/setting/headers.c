@@ -15,11 +15,6 @@
 enum {
 	MAX_CLAIM_NAME = 1024,
 	LONG_CACHING_S = 3600,
-	/* The first version of the gateway's settings format that can set X-Forwarded-Prefix. */
-	PREFIX_STAGE_VERSION = 3,
-	/* The first that sends X-Real-IP and X-Forwarded-Port, and lets a rule remove them. */
-	ROUTE_HEADERS_STAGE_VERSION = 10,
-	FROM_REQUEST_STAGE_VERSION = 10,
 };
 
 /* Refuses a header's name, unless `why` is NULL. */
@@ -293,19 +288,6 @@ static struct contract_traffic inherited_traffic(const struct setting *s)
 	return s->r->is_after_policies ? s->m->contract.traffic : *s->op->contract.traffic;
 }
 
-static void request_rules_raise_need(const struct header_rules *rules, struct stage_need *need)
-{
-	if (header_rules_set(rules, "X-Forwarded-Prefix"))
-		stage_need_raise(
-			need, PREFIX_STAGE_VERSION, "a rule for the header X-Forwarded-Prefix");
-	if (rules && rules->n_from_request > 0)
-		stage_need_raise(need, FROM_REQUEST_STAGE_VERSION, "headers.request.fromRequest");
-	if (header_rules_name(rules, span_of("X-Real-IP")) ||
-		header_rules_name(rules, span_of("X-Forwarded-Port")))
-		stage_need_raise(need, ROUTE_HEADERS_STAGE_VERSION,
-			"a rule that removes X-Real-IP or X-Forwarded-Port");
-}
-
 void headers_read(const struct setting *s)
 {
 	static const char *const known[] = { "request", "response", NULL };
@@ -317,7 +299,6 @@ void headers_read(const struct setting *s)
 
 	to->request_headers = direction_read(s, "request", inherited.request_headers);
 	to->response_headers = direction_read(s, "response", inherited.response_headers);
-	request_rules_raise_need(to->request_headers, &s->m->need);
 }
 
 void headers_share(struct arena *a, const struct model_operation *from, struct model_operation *to)

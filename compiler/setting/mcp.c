@@ -11,9 +11,6 @@ enum {
 	/* About 25,000 tokens, where clients begin to truncate. */
 	DEFAULT_RESULT_BYTES = 100 * 1024,
 	DEFAULT_TOKEN_BUDGET = 10000,
-	/* The first version of the gateway's settings format with `path` and `outputSchemas`. */
-	OPTIONS_STAGE_VERSION = 3,
-	SERVER_STAGE_VERSION = 7,
 };
 
 static const char *path_read(const struct setting *s)
@@ -22,7 +19,6 @@ static const char *path_read(const struct setting *s)
 
 	if (!p.at)
 		return MCP_DEFAULT_PATH;
-	stage_need_raise(&s->m->need, OPTIONS_STAGE_VERSION, place_settle(s->r, p).path);
 	if (json_is_str(p.at) && mcp_path_is_valid(json_str(p.at)))
 		return json_str(p.at);
 	value_refuse(s->r, p,
@@ -34,10 +30,7 @@ static bool output_schemas_read(const struct setting *s)
 {
 	const struct place p = place_get(s->r, s->p, "outputSchemas");
 
-	if (!p.at)
-		return true;
-	stage_need_raise(&s->m->need, OPTIONS_STAGE_VERSION, place_settle(s->r, p).path);
-	return value_flag(s->r, p);
+	return !p.at || value_flag(s->r, p);
 }
 
 /* Reads `server`, and returns whether it is the backend. */
@@ -48,7 +41,6 @@ static bool server_read(const struct setting *s)
 
 	if (!p.at)
 		return false;
-	stage_need_raise(&s->m->need, SERVER_STAGE_VERSION, place_settle(s->r, p).path);
 	if (!is_backend && !str_eq(json_str(p.at), "gateway"))
 		value_refuse(s->r, p, "gateway or backend");
 	return is_backend;

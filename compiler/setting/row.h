@@ -101,15 +101,9 @@ struct setting_row {
 	const char *name;    /* of the extension */
 	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
 	enum diff_rule diff;
-	/* The first version of the gateway's settings format (the "stage") that supports this field
-	 * or x-apim-… extension. For a member that was added later, `read` raises m->need itself.
-	 */
-	int since;
-	/* The first version that supports the field in a rule, if the root had it earlier. Such an
-	 * extension is still ignored at an operation, so that released documents keep their calls.
-	 */
-	int in_rules_since;
-	int in_policies_since; /* the same for an APIPolicy */
+	/* Although a rule may have the field, the extension is ignored at an operation. Documents
+	 * that have it there would otherwise change their behaviour. */
+	bool is_root_extension;
 	void (*read)(const struct setting *s);
 	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
 	enum merge_rule merge;

@@ -13,11 +13,6 @@
 
 #define MATCH_ALL "*"
 
-enum {
-	/* The first version of the gateway's settings format that supports MATCH_ALL. */
-	MATCH_ALL_STAGE_VERSION = 3,
-};
-
 /* ---- reading ---- */
 
 char *rule_route_shape(struct arena *a, const char *text)
@@ -98,8 +93,6 @@ static bool match_read(struct model *m, struct model_rule *rule)
 			r, "InvalidRule", match, "is missing; write " RULE_MATCH_FORMS);
 	if (str_eq(text, MATCH_ALL)) {
 		rule->is_for_all = true;
-		stage_need_raise(&m->need, MATCH_ALL_STAGE_VERSION,
-			arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
 		return true;
 	}
 	if (str_starts(text, RULE_TAG_PREFIX)) {
@@ -172,17 +165,6 @@ static void member_refuse(struct model *m, const struct model_rule *rule, struct
 		text ? "" : list);
 }
 
-/* Raises the stage version for the rule's fields. An older gateway refuses an unknown field even in
- * a rule that matches nothing. */
-static void need_raise(struct model *m, const struct model_rule *rule)
-{
-	vec_foreach (const struct setting_row *, row, &rule->rows)
-		stage_need_raise(&m->need,
-			row->in_rules_since > 0 ? row->in_rules_since : row->since,
-			place_settle(&m->reader, place_get(&m->reader, rule->place, row->field))
-				.path);
-}
-
 void rule_check_settings(struct model *m, const struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
@@ -204,7 +186,6 @@ void rule_check_settings(struct model *m, const struct model_rule *rule)
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
-	need_raise(m, rule);
 }
 
 void rules_read(struct model *m)
@@ -360,8 +341,7 @@ static const char *prefix_text(const struct model_rule *rule)
 static struct json *match_resolve(struct arena *a, const struct vec *models, size_t i)
 {
 	const struct model_rule *first = ((const struct model *)models->at[0])->rules.at[i];
-	/* route/prefix.h needs the prefix after the backends are resolved. Older gateways read only
-	 * the members for their base paths. */
+	/* route/prefix.h needs the prefix after the backends are resolved. */
 	struct json *match = first->prefix ? json_format(a, "{'prefix':%s,'optional':%b}",
 						     prefix_text(first), first->is_optional)
 					   : json_object(a);
@@ -394,8 +374,7 @@ struct json *rules_resolve(struct arena *a, const struct json *fields, const str
 
 		if (json_is_object(copy) && !rule->is_for_all)
 			json_set(a, copy, "match", match_resolve(a, models, i));
-		/* Drop `optional`, which older gateway images do not know. It is not needed,
-		 * because a resolved match may be empty anyway. */
+		/* `optional` is not needed, because a resolved match may be empty anyway. */
 		if (json_get(copy, "optional"))
 			json_remove(copy, "optional");
 		json_add(rules, copy);

@@ -1,9 +1,6 @@
 /* An "origin" is one source of a setting: a rule of spec.operations, a field of the API, or an
  * extension in the document. setting_origins lists them by precedence, and reduces each value to
- * the part that no stronger origin replaces. The other functions build on that list.
- *
- * m->need is the lowest version of the gateway's settings format (the "stage") that supports
- * everything that has been read. */
+ * the part that no stronger origin replaces. The other functions build on that list. */
 #include "compiler/setting/setting.h"
 
 #include <stdlib.h>
@@ -15,11 +12,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-
-enum {
-	/* The first stage version in which an extension is merged with a field. */
-	MERGING_STAGE_VERSION = 4,
-};
 
 struct contract_traffic *operation_own_traffic(struct arena *a, struct model_operation *op)
 {
@@ -40,9 +32,6 @@ struct contract_traffic *setting_traffic(const struct setting *s)
 
 void setting_read(const struct setting_row *row, const struct setting *s)
 {
-	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
-		stage_need_raise(&s->m->need, row->since,
-			s->p.is_field ? place_settle(s->r, s->p).path : row->name);
 	if (row->flag > 0)
 		*(bool *)((char *)&s->m->contract + row->flag) = value_flag(s->r, s->p);
 	else if (row->traffic_flag > 0)
@@ -122,7 +111,7 @@ static struct place extension_place(
 	struct place p = place_get(
 		r, op ? op->place : (struct place){ .path = "", .at = r->root }, row->name);
 
-	if (op && row->in_rules_since > 0)
+	if (op && row->is_root_extension)
 		p.at = NULL;
 	return p;
 }
@@ -322,13 +311,6 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 		if (!p.at || (!p.is_field && !is_merged))
 			continue;
 		setting_read(row, &(struct setting){ &m->reader, m, op, .p = p });
-		if (op && o_i > 0 && row->levels & SETTING_JOINS_ROUTE && json_first(p.at))
-			op->contract.had_replaced_guard = true;
-		/* Older gateways would ignore an extension beside a field. */
-		if (!p.is_field)
-			stage_need_raise(&m->need, MERGING_STAGE_VERSION,
-				arena_printf(m->reader.a, "%s beside the field %s", row->name,
-					row->field));
 	}
 }
 

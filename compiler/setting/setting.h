@@ -17,7 +17,7 @@ struct contract_traffic *operation_own_traffic(struct arena *a, struct model_ope
 /* Returns the settings into which a reader writes: the root's, or the operation's own. */
 struct contract_traffic *setting_traffic(const struct setting *s);
 
-/* Runs the row's reader, and raises the stage version that the model needs. */
+/* Reads a value of the setting into the model. */
 void setting_read(const struct setting_row *row, const struct setting *s);
 
 /* Returns the value of a row's flag. */

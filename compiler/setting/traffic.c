@@ -85,22 +85,6 @@ void traffic_read_source_ranges(const struct setting *s)
 		s->m->contract.source_ranges = ranges;
 }
 
-static void cors_need_raise(const struct setting *s, const struct contract_cors *cors)
-{
-	if (cors->exposed.n > 0)
-		stage_need_raise(&s->m->need, 8, "cors.exposeHeaders");
-	if (cors->max_age_s >= 0)
-		stage_need_raise(&s->m->need, 8, "cors.maxAgeSeconds");
-	for (size_t i = 0; i < cors->origins.n; i++) {
-		const char *origin = cors->origins.at[i];
-		const bool has_any_port = cors_origin_has_any_port(origin);
-
-		if (has_any_port || cors_origin_is_wildcard(origin))
-			stage_need_raise(&s->m->need, has_any_port ? 10 : 3,
-				arena_printf(s->r->a, "the CORS origin \"%.100s\"", origin));
-	}
-}
-
 void traffic_read_cors(const struct setting *s)
 {
 	const bool is_left_to_backend = s->op && json_is_object(s->p.at) && !json_first(s->p.at);
@@ -108,8 +92,6 @@ void traffic_read_cors(const struct setting *s)
 
 	to->replaces_cors = s->op != NULL;
 	to->cors = is_left_to_backend ? NULL : cors_of(s->r, s->p);
-	if (to->cors)
-		cors_need_raise(s, to->cors);
 }
 
 void traffic_read_errors(const struct setting *s)

@@ -31,9 +31,6 @@ static void read_only_mode_read(const struct setting *f, struct place p, enum re
 			json_text(f->r->a, p.at));
 	else if (f->r->is_after_policies) /* an override may have removed the API's own value */
 		*ret = READ_ONLY_UNSET;
-	/* readOnly needs a gateway image with stageVersion 5 or later. */
-	if (p.at)
-		stage_need_raise(&f->m->need, 5, place_settle(f->r, p).path);
 }
 
 bool validation_asks_for_checks(const struct json *value)
@@ -69,9 +66,6 @@ void validation_read(const struct setting *f)
 	read_only_mode_read(f, place_get(f->r, f->p, "readOnly"), &to->read_only);
 	if (!f->op && f->m->is_stub)
 		only_routes_warn(f);
-	/* Validation settings on an operation need stageVersion 3 or later. */
-	if (f->op)
-		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
 }
 
 void validation_check_json_types(const struct setting *f)

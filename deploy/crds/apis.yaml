@@ -624,8 +624,7 @@ spec:
                 imageStageVersion:
                   type: integer
                   minimum: 1
-                  description: >-
-                    Copy this value from status.image.stageVersion of the API that built spec.image. Needed only if a condition of the API asks for it.
+                  description: Deprecated and ignored. A pinned image supports every setting.
                 apiEndPoint: {type: string, description: Deprecated and ignored. See status.endpoint.}
                 ingressHostname: {type: string, description: "The host of the API's Ingress. Setting it creates an Ingress, regardless of operatorMode."}
                 httpRoute:
@@ -1109,7 +1108,7 @@ spec:
                     builtBy: {type: string, description: The operator release that built the image.}
                     runtimeImage: {type: string, description: "The base image, which contains nginx and the gateway. It is absent if it is not known."}
                     documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. Only a member of a SharedGateway records it.}
-                    stageVersion: {type: integer, description: "Determines which settings the image supports. If absent, the version is 1, which supports no settings in the spec."}
+                    stageVersion: {type: integer, description: Deprecated. It is always 10.}
                 revision:
                   type: string
                   description: >-

@@ -108,7 +108,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("mode", mode, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
-	SPEC_FIELD("imageStageVersion", api.image_stage_version, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
+	SPEC_UNUSED("imageStageVersion", FIELD_INT),
 	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("override", api.override, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
@@ -377,9 +377,6 @@ static void note_unused(const struct json *spec, const struct api *api, struct f
 	if (api->image && api->update_timestamp)
 		finding_add(f, FINDING_UNUSED, "spec.updateTimeStamp",
 			"is ignored, because spec.image is set");
-	if (!api->image && api->image_stage_version > 0)
-		finding_add(f, FINDING_UNUSED, "spec.imageStageVersion",
-			"has an effect only with spec.image");
 	if (api->image && api->override)
 		finding_add(f, FINDING_UNUSED, "spec.override",
 			"is ignored, because spec.image is set");

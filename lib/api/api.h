@@ -82,7 +82,6 @@ struct api {
 	struct api_portal portal;
 	struct api_http_route http_route;
 	const struct json *settings; /* the fields with FIELD_SETTING, unchecked; NULL: none */
-	int64_t image_stage_version; /* of spec.image; 0: not known */
 
 	/* NULL: not said. */
 	const char *from_service;   /* then the only definition is api_fetched_name() */

@@ -301,11 +301,22 @@ struct json *conf_report(struct arena *a, const struct conf_input *in);
 /* A key of that object that is known but has no effect in this version. */
 bool conf_key_is_ignored(const char *object, const char *key);
 
-/* <repository>/<namespace>.<api>:<tag base>-<12 digits of the input hash>. A namespace has no dot,
+enum {
+	TAG_DOCUMENTS_DIGITS = 8,
+};
+
+/* Returns the end of an image's tag. Its first TAG_DOCUMENTS_DIGITS digits depend only on the
+ * documents, so an operator of any version or configuration can compare them with its own. */
+char *conf_tag_hash(struct arena *a, const char *documents_hash, const char *input_hash);
+
+/* Returns the result of conf_tag_hash in an image's name, or NULL if its tag has another form. */
+const char *conf_tag_hash_find(struct arena *a, const char *image);
+
+/* <repository>/<namespace>.<api>:<tag base>-<tag hash>. A namespace has no dot,
  * so no two APIs share a repository. At Amazon somebody has to make each repository first, so all
  * share one, and namespace and API are the beginning of the tag. */
 char *conf_image(struct arena *a, const struct conf_registry *r, struct ref api,
-	const char *tag_base, const char *input_hash);
+	const char *tag_base, const char *tag_hash);
 
 /* That is the name of an image of this API; another API's, or one elsewhere, is not. */
 bool conf_image_is_of(

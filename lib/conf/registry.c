@@ -271,7 +271,8 @@ void conf_read_registry(struct conf_read *r, struct conf_registry *ret)
 
 enum {
 	TAG_MAX = 128, /* of the distribution specification */
-	HASH_DIGITS = 12,
+	INPUT_DIGITS = 12,
+	HASH_DIGITS = TAG_DOCUMENTS_DIGITS + INPUT_DIGITS,
 };
 
 /* At Amazon without the end that has no room before the hash. */
@@ -284,10 +285,27 @@ static char *image_stem(
 		arena_printf(a, "%s.%s-%s", api.ns, api.name, tag_base));
 }
 
-char *conf_image(struct arena *a, const struct conf_registry *r, struct ref api,
-	const char *tag_base, const char *input_hash)
+char *conf_tag_hash(struct arena *a, const char *documents_hash, const char *input_hash)
 {
-	return arena_printf(a, "%s-%.*s", image_stem(a, r, api, tag_base), HASH_DIGITS, input_hash);
+	return arena_printf(
+		a, "%.*s%.*s", TAG_DOCUMENTS_DIGITS, documents_hash, INPUT_DIGITS, input_hash);
+}
+
+const char *conf_tag_hash_find(struct arena *a, const char *image)
+{
+	const char *name = arena_dupn(a, image, strcspn(image, "@"));
+	const char *tag = strrchr(name, ':');
+	const char *dash = tag ? strrchr(tag, '-') : NULL;
+
+	if (!dash || strlen(dash + 1) != HASH_DIGITS)
+		return NULL;
+	return strspn(dash + 1, "0123456789abcdef") == HASH_DIGITS ? dash + 1 : NULL;
+}
+
+char *conf_image(struct arena *a, const struct conf_registry *r, struct ref api,
+	const char *tag_base, const char *tag_hash)
+{
+	return arena_printf(a, "%s-%s", image_stem(a, r, api, tag_base), tag_hash);
 }
 
 bool conf_image_is_of(

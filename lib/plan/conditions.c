@@ -54,13 +54,6 @@ static const struct condition_rule api[] = {
 	 * because apictl status reads the endpoints itself. */
 	{ COND_BACKEND_UNAVAILABLE, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,
 	  .failed_status = "True" },
-	/* No SHOW_WARNING, because `apictl wait --strict` would then fail after an upgrade of the
-	 * operator. */
-	{ COND_IMAGE_OUTDATED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,
-	  .failed_status = "True", .title = "old image" },
-	/* No flags, because an image that the operator did not build has this reason for ever. */
-	{ COND_IMAGE_OUTDATED, REASON_RUNTIME_UNKNOWN, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
-	  .failed_status = "True", .title = "old image" },
 	/* No SHOW_WARNING, because users of `apictl wait --strict` may rely on the default
 	 * Security. */
 	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,

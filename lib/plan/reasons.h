@@ -19,7 +19,6 @@
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* fetched keys and shared keys */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
-#define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
 #define COND_BACKEND_UNAVAILABLE "BackendUnavailable" /* True or absent */
 #define COND_BASE_PATH_NESTED "BasePathNested"	      /* True or absent */
@@ -91,9 +90,6 @@
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SHARED_KEY_PENDING "SharedKeyPending"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
-#define REASON_KNOWN_FAULTS "KnownFaults"
-#define REASON_RUNTIME_UNKNOWN "RuntimeUnknown"
-#define REASON_IMAGE_TOO_OLD "ImageTooOld"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"
 #define REASON_CONTAINER_FAILED "ContainerFailed"
 #define REASON_SCALED_TO_ZERO "ScaledToZero"
@@ -140,7 +136,6 @@
 #define REASON_DOCUMENT_TOO_LARGE "DocumentTooLarge" /* an event: for the portal */
 #define REASON_NO_METRICS "NoMetrics"		     /* AutoscalerInactive */
 #define REASON_NO_READY_PODS "NoReadyPods"	     /* BackendUnavailable */
-#define REASON_OBJECTS_IGNORED "ObjectsIgnored"	     /* DocumentWarnings: spec.image has its own */
 
 /* Labels and annotations on everything we make. */
 #define LABEL_MANAGED_BY "app.kubernetes.io/managed-by"

@@ -62,8 +62,6 @@ def portal_variables(pod_spec):
 
 
 class Cluster:
-    runs_images = True
-
     def __init__(self, installation):
         self.installation = installation
         self.securities = set()

@@ -24,8 +24,6 @@ def files_of(member, files):
 
 
 class SharedCluster(Cluster):
-    runs_images = False
-
     def base_path(self, api, document):
         """Prefixes the API's name, because the base paths of members must not overlap."""
         return f"/{api.split('/')[1]}{document.path}"

@@ -361,14 +361,6 @@ class Model:
         for credential in application.credentials:
             credential.is_revoked |= credential.was_spared_at(entry)
 
-    def run_old_image(self, api):
-        """Such an image cannot refuse a spared key, so the key is revoked unless it has a subscription again."""
-        for entry in [e for e in self.entries if e.api == api]:
-            for application in self.applications.values():
-                subscription = application.subscription(entry)
-                if not subscription or not (subscription.status == "active" or subscription.keeps_credentials):
-                    self.revoke_spared(application, entry)
-
     def revoke_all(self, application):
         application.revoke_tokens()
         for credential in application.credentials:

@@ -394,20 +394,6 @@ def deny(h, api, security, person):
         h.cluster.roll_out(other)
 
 
-@step(10, apis)
-def try_old_image(h, api):
-    """Pins an image that reads only the first version of the live list, and then returns to the current one."""
-    manifest = require(h.model.manifests.get(api))
-    require(former_subscriptions(h.model) and h.installation.has_simulated_clock)
-    if not h.cluster.runs_images:
-        return  # a member of a SharedGateway cannot have an old gateway
-    h.model.run_old_image(api)
-    h.cluster.apply_api(api, manifest, image="registry.example/old:1", imageStageVersion=6)
-    for _ in ("the Deployment", "the status"):
-        h.installation.reconcile("API", *api.split("/"))
-    deploy_image(h, api, manifest)
-
-
 # ---- the publisher ----
 
 

@@ -189,10 +189,6 @@ static void put_api(struct user *u, struct entry *e)
 	else if (e->timeout_s > 0)
 		json_set_int(
 			u->arena, json_sub(u->arena, api, "spec"), "timeoutSeconds", e->timeout_s);
-	/* A policy applies only to an image that is known to enforce it. */
-	if (e->image && u->sim->script >= SCRIPT_FIRST_WITH_PLATFORM)
-		json_set_int(u->arena, json_sub(u->arena, api, "spec"), "imageStageVersion",
-			STAGE_VERSION);
 	e->exists = true;
 	plan_put(u, api);
 }

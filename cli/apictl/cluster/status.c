@@ -131,8 +131,7 @@ static void add_problems(struct cli *cli, struct table *t, const struct json *ap
 
 		if (!r->title || status_check(ref_of(api).kind, api, r).state != CHECK_FAILED)
 			continue;
-		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) && !api_has_only_routes(api) &&
-			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
+		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) && !api_has_only_routes(api))
 			detail = arena_printf(cli->arena,
 				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
 				json_get_str(c, "message"), ref_of(api).name, ref_of(api).ns);

@@ -350,16 +350,7 @@ struct contract_operation {
 	bool key_too;	     /* an API key is needed besides what the other ones ask for */
 	const char **scopes; /* of all requirements */
 	size_t n_scopes;
-	bool all_scopes; /* else one of a requirement's suffices */
-	/* Older images let a certificate or a key of the default Security pass without the scopes.
-	 * Never written. */
-	bool had_unchecked_scopes;
-	/* The same for three later faults: a rule for a prefix replaced the route's scopes or
-	 * claims, calls reached a closed route's path at the backend, and callers could send a
-	 * header that a rule without operations takes from a claim. */
-	bool had_replaced_guard;
-	bool had_unknown_rival;
-	bool had_forgeable_header;
+	bool all_scopes;	   /* else one of a requirement's suffices */
 	bool has_rule_scopes;	   /* its SOAP key manager does not know these scopes */
 	struct claim_rules claims; /* of the caller, whichever requirement admits it */
 	struct contract_requirement *requirements;

@@ -39,7 +39,7 @@ test_1_a_namespace_is_backed_up() {
 		{apiVersion: wso2.com/v1alpha1, kind: TargetEndpoint, metadata: {name: pets}, spec: {protocol: http, port: 80, deploy: {dockerImage: "pets:1"}}}
 		---
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store}, ingressHostname: a.example,
-		  image: "registry.example/store:1", imageStageVersion: 5, service: {annotations: {example.com/temporary: "yes"}}}}
+		  image: "registry.example/store:1", service: {annotations: {example.com/temporary: "yes"}}}}
 	END
 	eventually exists deployment/store deployment/pets portalapi/store ingress/api-operator-ingress-store
 	k scale deployment store pets --replicas=3
@@ -120,7 +120,7 @@ test_7_a_route_and_a_claim_that_no_status_records_are_deleted() { # full (featur
   x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {}}}}'
 	k apply -n late -f - <<-END
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store}, ingressHostname: late.example,
-		  image: "registry.example/store:1", imageStageVersion: 5}}
+		  image: "registry.example/store:1"}}
 	END
 	eventually expect 2 late_count
 	late_objects >"$TMP/late"

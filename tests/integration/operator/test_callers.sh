@@ -14,10 +14,10 @@ security() { k apply --server-side -f - <<<"{\"apiVersion\": \"wso2.com/v1alpha1
 edit() { k patch "$1" "$2" --type=merge -p "{\"spec\": $3}"; }
 # mounted SECRET ENTRY FILTER
 mounted() { k get secret "$1" -o json | jq -e --arg entry "$2" ".data[\$entry] | @base64d | fromjson | $3"; }
-# api NAME STAGE_VERSION SECURITIES
+# api NAME SECURITIES
 api() {
 	k apply -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: $1}, spec: {definition: {configmapName: document}, replicas: 1,
-		image: registry.example/$1:1, imageStageVersion: $2, security: [$3]}}"
+		image: registry.example/$1:1, security: [$2]}}"
 	eventually exists deployment "$1"
 }
 
@@ -29,7 +29,7 @@ test_1_a_new_key_becomes_one_of_2000_consumers() {
 	security jobs "$(jq -cn --arg hash "$hash" '{type: "apiKey", consumers: ([range(1999) | {name: "job-\(.)", keySha256: [("a" * 64 + "\(.)")[-64:]]}] +
 		[{name: "billing", keySha256: [$hash], scopes: ["read"], claims: {tenant: "red"}}])}')"
 	security staff '{"type": "JWT", "issuer": "https://login.example", "jwksURL": "https://login.example/keys", "claims": {"client_id": ["shop", 7]}}'
-	api store 3 'staff, jobs'
+	api store 'staff, jobs'
 	eventually mounted store-credentials-jobs security.json '.consumers | length == 2000 and .[-1].claims.tenant == "red"'
 	edit api store '{"operations": [{"match": "GET /x", "claims": {"realm_access.roles": ["admin"]}}]}'
 	eventually eval 'k get secrets -o json | jq -r ".items[].data | .candidate // .conf // empty | @base64d" | grep -F realm_access.roles'
@@ -43,15 +43,6 @@ test_2_access_is_taken_away_while_api_and_security_are_invalid() {
 	eventually mounted store-deny-lists staff.json '.deny == [{claim: "sub", values: ["mallory"]}]'
 	eventually mounted store-credentials-jobs security.json '.consumers == []'
 	condition security staff ResolvedRefs False SecretNotFound
-}
-
-test_3_a_gateway_that_is_too_old_says_so() {
-	security partners '{"type": "JWT", "issuer": "https://login.example", "jwksURL": "https://login.example/keys"}'
-	api old 2 partners
-	edit security partners '{"deny": [{"claim": "sub", "values": ["mallory"]}]}'
-	eventually condition api old AccessEnforced False ImageTooOld
-	"$bin/apictl" status old >"$TMP/status" || true
-	grep -F 'spec.deny of Security "partners" is not enforced' "$TMP/status"
 }
 
 install_operator

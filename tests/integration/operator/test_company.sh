@@ -13,7 +13,7 @@ has_problem() { k get "$1" -o 'jsonpath={.status.problem}' | grep -F "$2"; }
 # put KIND NAME TEAM SPEC
 put() { k apply -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: $1, metadata: {name: $2, labels: {team: $3}}, spec: $4}"; }
 # api NAME TEAM [FIELDS]
-api() { put API "$1" "$2" "{definition: {configmapName: document}, image: 'registry.example/store:1', imageStageVersion: 5, ${3:-}}"; }
+api() { put API "$1" "$2" "{definition: {configmapName: document}, image: 'registry.example/store:1', ${3:-}}"; }
 
 test_1_inherited_labels_satisfy_an_admission_policy() {
 	local object

@@ -20,7 +20,7 @@ test_1_an_api_runs_while_the_crd_is_missing() {
 	k create configmap store -n team-a --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {x-wso2-disable-security: true}}}}'
 	k apply -n team-a -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store},
-  spec: {definition: {configmapName: store}, replicas: 0, image: "registry.example/store:1", imageStageVersion: 3}}'
+  spec: {definition: {configmapName: store}, replicas: 0, image: "registry.example/store:1"}}'
 	eventually exists deployment store -n team-a
 	k patch deployment store -n team-a --subresource=status --type=merge -p '{"status": {"observedGeneration": 1}}'
 	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n team-a api/store
@@ -75,7 +75,7 @@ test_5_only_administrators_write_policies_and_only_valid_ones() {
 
 test_6_edits_of_the_companys_objects_reach_a_team() {
 	denies() { k get secret store-deny-lists -n team-a -o json | jq -r '.data["policy_login.json"] | @base64d' | grep "$1"; }
-	edit '{"maxBodySize": null, "imageStageVersion": 4}'
+	edit '{"maxBodySize": null}'
 	policy '{openOperations: [], overrides: {security: [login], rateLimits: [all]}}'
 	eventually applied False SecurityNotFound
 	k apply -n wso2-system -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: login},

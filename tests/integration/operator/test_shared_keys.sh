@@ -83,12 +83,10 @@ test_3_a_job_and_a_refusal_do_not_have_the_key() {
 	same Secret.default.shop-env "$(search "$short")"
 }
 
-test_4_the_operators_namespace_and_an_old_image_refuse_the_key() {
+test_4_the_operators_namespace_refuses_the_key() {
 	key_set "$first" wso2-system
 	security wso2-system
 	eventually condition security login Accepted False InvalidField wso2-system
-	api old "image: '$registry/gateways/default.old:1', imageStageVersion: 8"
-	eventually eval "k get api old -o json | grep 'sharedKey of Security .*login.* needs an image with stageVersion 9'"
 	places_collect
 	same Secret.wso2-system.shop-env "$(search "$first")"
 }

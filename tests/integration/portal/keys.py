@@ -1,9 +1,8 @@
 """An application moves from v1 to v2, in a real Chromium. A real gateway must do what each dialog has said. keys.sh runs it."""
 
 import os
-import subprocess
 
-from devportal import PATIENCE_S, Person, curl, run
+from devportal import Person, curl, run
 
 
 def expect(person: Person, key: str, *statuses: int) -> None:
@@ -54,23 +53,8 @@ def begin_to_leave_v1(person: Person) -> None:
     person.click("Unsubscribe", "tr[contains(., 'Store v1')]//button")
 
 
-def pin_image(stage_version: int) -> None:
-    patch = f'{{"spec": {{"image": "registry.example/store:{stage_version}", "imageStageVersion": {stage_version}}}}}'
-    subprocess.run(["kubectl", "patch", "api", "online-store", "--type=merge", "-p", patch], check=True)
-    subprocess.run(
-        [
-            "kubectl",
-            "wait",
-            "api/online-store",
-            f"--timeout={PATIENCE_S}s",
-            "--for=jsonpath={.status.portal.blocksSubscriptions}=" + str(stage_version >= 7).lower(),
-        ],
-        check=True,
-    )
-
-
-def move(person: Person, v1: str, v2: str) -> tuple[str, str]:
-    """Returns a key for v2, and one for both versions."""
+def move(person: Person, v1: str, v2: str) -> str:
+    """Returns a key for v2."""
     get_secret(person, v1, "Till")
     person.see("Copy the secret now")
     old = add_key(person, "<b>old</b>")
@@ -95,26 +79,10 @@ def move(person: Person, v1: str, v2: str) -> tuple[str, str]:
     subscribe(person, v1)
     assert "does not cover" not in person.text()
     expect(person, both, 200, 200)
-    return new, both
-
-
-def meet_an_old_image(person: Person, v1: str, both: str) -> None:
-    begin_to_leave_v1(person)
-    person.confirm()
-    expect(person, both, 403, 200)
-    pin_image(6)
-    expect(person, both, 401, 401)
-    subscribe(person, v1)
-    later = add_key(person, "later")
-    begin_to_leave_v1(person)
-    person.see(f"later …{later[-4:]} is revoked, and stops working at Store v2 and Store v1.", "dialog")
-    assert "the gateway of this API is too old" in person.confirm()
-    expect(person, later, 401, 401)
-    pin_image(7)
+    return new
 
 
 def block_and_delete(person: Person, v1: str, new: str) -> None:
-    subscribe(person, v1)
     last = add_key(person, "last")
     person.click("Revoke", "tr[contains(., 'last')]//button")
     person.see("refused at Store v2 and Store v1 within", "dialog")
@@ -170,8 +138,7 @@ def story(person: Person) -> None:
         "fetch('/api/portal/v1/apis').then(response => response.json()).then(arguments[0])"
     )
     ids = {api["version"]: api["id"] for api in listed["apis"]}
-    new, both = move(person, ids["v1"], ids["v2"])
-    meet_an_old_image(person, ids["v1"], both)
+    new = move(person, ids["v1"], ids["v2"])
     block_and_delete(person, ids["v1"], new)
     undo_a_join(person, ids["v2"])
 

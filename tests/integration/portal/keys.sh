@@ -36,7 +36,7 @@ api_create() {
 		{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: keys}, spec: {type: apiKey}}
 		---
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store}, spec: {replicas: 1, definition: {swaggerConfigmapNames: [v1, v2]},
-		 security: [default-security-jwt, keys], image: 'registry.example/store:1', imageStageVersion: 7}}
+		 security: [default-security-jwt, keys], image: 'registry.example/store:1'}}
 	END
 	cat >"$TMP/conf.yaml" <<-END
 		api: {security: [default-security-jwt, keys]}

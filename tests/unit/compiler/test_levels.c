@@ -55,7 +55,7 @@ static void a_field_at_a_level_that_it_lacks_names_one_that_works(void **state U
 				arena_printf(a, "{'overrides':{'%s':1}}", field),
 				arena_printf(a, "is not a setting of policies, because %s; set ",
 					row->not_in_policy));
-		if (row->in_rules_since > 0)
+		if (row->is_root_extension)
 			assert_scan(arena_printf(a, "/x: {get: {%s: 1}}", row->name), "",
 				arena_printf(a,
 					"is ignored here; add the rule {match: \"GET /x\", %s: ...}",

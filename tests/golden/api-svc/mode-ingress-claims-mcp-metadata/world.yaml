@@ -7,7 +7,6 @@ spec:
   definition: {configmapName: store-swagger}
   replicas: 1
   image: "mine:1"
-  imageStageVersion: 2
   mcp: {enabled: true}
 ---
 apiVersion: v1

@@ -27,7 +27,7 @@ metadata: {name: pets-swagger, namespace: shop, uid: uid-pets-swagger, resourceV
 data:
   products.yaml: |
     openapi: 3.0.0
-    info: {title: Store, version: v1.0.0}
+    info: {title: Pets, version: v1.0.0}
     x-wso2-basePath: /pets
     x-wso2-production-endpoints: {urls: ["http://products"]}
     paths:

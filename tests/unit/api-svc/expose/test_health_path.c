@@ -5,7 +5,6 @@
 #include "tests/support/unit.h"
 
 #define ROUTE "{'routes':[{'path':'/health','methods':['GET'],'open':true}]}"
-#define PINNED "{'image':'reg:5000/gw/old:1','imageStageVersion':9}"
 
 static struct served *at_root(struct served *s)
 {
@@ -41,7 +40,6 @@ static void the_gateway_keeps_health_where_others_may_probe_it(void **state UNUS
 		{ "default", "{'service':{'type':'ClusterIP'}}" },
 		{ "default", "{'ingressHostname':'shop.example'}" },
 		{ "default", "{'sharedGateway':'team'}" },
-		{ "default", PINNED },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -57,17 +55,6 @@ static void the_gateway_keeps_health_where_others_may_probe_it(void **state UNUS
 		served_says(
 			s, "DocumentWarnings", "answers /health itself, because probes call it");
 	}
-}
-
-static void an_older_image_keeps_its_probes(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = at_root(served_new(a));
-
-	served_spec(s, PINNED);
-	served_settle(s);
-	served_assert_has(s, served_template(s), "{\"path\":\"/health\",\"port\":9095");
-	served_assert_lacks(s, served_template(s), "/health/");
 }
 
 static void a_guarded_route_does_not_get_health(void **state UNUSED)
@@ -86,7 +73,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_route_takes_health_in_place),
 		cmocka_unit_test(the_gateway_keeps_health_where_others_may_probe_it),
-		cmocka_unit_test(an_older_image_keeps_its_probes),
 		cmocka_unit_test(a_guarded_route_does_not_get_health),
 	};
 

@@ -42,23 +42,15 @@ static void documents_that_the_proxy_cannot_reach_warn(void **state UNUSED)
 	}
 }
 
-static void https_only_behind_the_http_port_needs_a_trusted_proxy_and_a_new_image(
-	void **state UNUSED)
+static void https_only_behind_the_http_port_needs_a_trusted_proxy(void **state UNUSED)
 {
-	static const char *const specs[] = {
-		"{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=0']}",
-		"{'image':'registry/store:old','imageStageVersion':7}"
-	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(a, "ingress", "{'ingressTransportMode':'http'}");
 
-	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = exposed(a, "ingress", "{'ingressTransportMode':'http'}");
-
-		served_document(s, "v1", "x-wso2-transports: [https]");
-		served_spec(s, specs[i]);
-		served_settle(s);
-		served_says(s, "UnusedFields", "calls the http port");
-	}
+	served_document(s, "v1", "x-wso2-transports: [https]");
+	served_spec(s, "{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=0']}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "calls the http port");
 }
 
 static void proxies_are_configured_for_the_port_that_they_call(void **state UNUSED)
@@ -207,8 +199,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(documents_that_the_proxy_cannot_reach_warn),
-		cmocka_unit_test(
-			https_only_behind_the_http_port_needs_a_trusted_proxy_and_a_new_image),
+		cmocka_unit_test(https_only_behind_the_http_port_needs_a_trusted_proxy),
 		cmocka_unit_test(proxies_are_configured_for_the_port_that_they_call),
 		cmocka_unit_test(urls_can_be_called_as_they_are),
 		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),

@@ -1,6 +1,7 @@
 #include "api-svc/reconcile.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "tests/support/unit.h"
@@ -53,21 +54,6 @@ static struct plan *decide(struct test_world *t)
 	return test_world_run(t, api_needs, api_reconcile);
 }
 
-static void an_image_is_said_to_ignore_the_objects_of_the_namespace(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = decide(store(a, TESTED));
-
-	assert_string_equal(test_condition(p, "ResolvedRefs"), "True Resolved");
-	assert_string_equal(test_condition(p, "DocumentWarnings"), "True ObjectsIgnored");
-	assert_string_equal(plan_condition_get(p, "DocumentWarnings")->message,
-		"spec.image " TESTED
-		" does not have the tag of these documents. It does not start if it has other documents, or has them in another order. "
-		"If an earlier release built it, it starts and ignores ConfigMap \"doc\", Security \"issuer\", "
-		"Security \"manager\", TargetEndpoint \"products\", RateLimiting \"gold\"");
-	assert_int_equal(test_events(p, "ObjectsIgnored"), 1);
-}
-
 /* A Secret of the namespace that its own configuration mounts, and what the operator's says. */
 static struct plan *configured(struct test_world *t, const char *data)
 {
@@ -95,12 +81,21 @@ static struct plan *configured(struct test_world *t, const char *data)
 	return decide(t);
 }
 
+/* Every pod mounts its stage and its deny lists, which are no credentials. */
 static bool names_a_secret(struct arena *a, const struct plan *p)
 {
 	const char *pod = json_text(a, json_path(test_applied(p, KIND_DEPLOYMENT, "store"), "spec",
 					       "template", "spec", NULL));
+	static const char *const public[] = { "secret\":{\"secretName\":\"store-stage-",
+		"secret\":{\"name\":\"store-deny-lists\"" };
 
-	return strstr(pod, "secret") != NULL;
+	for (const char *at = pod; (at = strstr(at, "secret")); at++) {
+		if (str_starts(at, public[0]))
+			at += strlen(public[0]);
+		else if (!str_starts(at, public[1]))
+			return true;
+	}
+	return false;
 }
 
 static void a_foreign_image_sees_no_secret(void **state UNUSED)
@@ -156,7 +151,6 @@ static void an_upgraded_installation_gives_every_image_credentials(void **state 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(an_image_is_said_to_ignore_the_objects_of_the_namespace),
 		cmocka_unit_test(a_foreign_image_sees_no_secret),
 		cmocka_unit_test(an_error_leaves_a_foreign_image_no_secret),
 		cmocka_unit_test(an_image_of_the_operators_repository_sees_secrets),

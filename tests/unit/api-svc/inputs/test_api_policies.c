@@ -54,7 +54,6 @@ static void a_policy_applies_without_a_build_or_a_rollout(void **state UNUSED)
 	served_says(s, "PolicyApplied", "True Applied: APIPolicy \"company\" makes 1 change;");
 	assert_string_equal(json_canonical(a, served_status(s, "policies")),
 		"[{\"changes\":[\"errors: problem\"],\"mode\":\"enforce\",\"name\":\"company\"}]");
-	assert_non_null(strstr(served_stage(s), "\"version\":3"));
 	assert_true(json_equal(template, served_template(s)));
 	memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
 	served_settle(s);
@@ -159,37 +158,16 @@ static void an_invalid_policy_holds_back_every_edit(void **state UNUSED)
 	assert_true(json_equal(before, served_stage_secret(s)));
 }
 
-static void an_old_image_keeps_serving_and_gets_no_revision_without_the_policy(void **state UNUSED)
+static void a_policy_applies_to_any_pinned_image(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
-	const struct json *before;
 
-	served_spec(s, "{'image':'other:1','imageStageVersion':2}");
-	served_settle(s);
-	before = json_dup(a, served_template(s));
 	policy_put(s, PROBLEM);
-	served_spec(s, "{'retries':1}");
-	served_settle(s);
-	served_says(s, "Accepted",
-		"False ImageTooOld: APIPolicy \"company\" needs an image with stageVersion 3");
-	served_says(s, "PolicyApplied", "False ImageTooOld");
-	assert_true(json_equal(before, served_template(s)));
-	served_spec(s, "{'errors':'problem'}");
-	served_settle(s);
-	served_says(s, "PolicyApplied", "True Applied: APIPolicy \"company\" makes 0 changes");
-}
-
-static void an_image_that_may_have_other_documents_never_complies(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	policy_put(s, "{'openOperations':['GET /x']}");
 	served_spec(s, "{'image':'other:1'}");
 	served_settle(s);
-	served_says(s, "Accepted", "False ImageTooOld: APIPolicy \"company\"");
-	assert_null(served_template(s));
+	served_says(s, "PolicyApplied", "True Applied");
+	assert_non_null(strstr(served_stage(s), "\"problem\""));
 }
 
 static void a_rollback_keeps_the_present_policy(void **state UNUSED)
@@ -268,9 +246,7 @@ int main(void)
 		cmocka_unit_test(mode_report_changes_only_the_status),
 		cmocka_unit_test(without_pods_a_policy_waits_for_a_valid_api),
 		cmocka_unit_test(an_invalid_policy_holds_back_every_edit),
-		cmocka_unit_test(
-			an_old_image_keeps_serving_and_gets_no_revision_without_the_policy),
-		cmocka_unit_test(an_image_that_may_have_other_documents_never_complies),
+		cmocka_unit_test(a_policy_applies_to_any_pinned_image),
 		cmocka_unit_test(a_rollback_keeps_the_present_policy),
 		cmocka_unit_test(policies_are_listed_once_and_then_only_after_a_change),
 		WITH_ARENA(an_exempt_namespace_loses_the_policy),

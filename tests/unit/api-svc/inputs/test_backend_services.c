@@ -275,9 +275,6 @@ static void a_service_that_hides_its_pods_from_affinity_is_named(void **state UN
 		backend_set(s, others[i]);
 		served_says(s, "UnusedFields", "absent");
 	}
-	served_spec(s, "{'image':'other:1','imageStageVersion':7}");
-	served_settle(s);
-	served_says(s, "Accepted", "spec.sessionAffinity needs an image with stageVersion 8");
 }
 
 int main(void)

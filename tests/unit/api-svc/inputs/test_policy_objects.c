@@ -225,19 +225,6 @@ static void a_default_limit_replaces_only_the_built_in_ones(void **state)
 	assert_int_equal(contract_served(s)->apis->rate_limits.at->limit->count, 7);
 }
 
-static void an_image_that_would_ignore_them_is_refused(void **state)
-{
-	static const char *const policies[] = { LOGIN, "{'defaults':{'rateLimits':['d']}}" };
-
-	for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
-		struct served *s = company(*state, "security: [login: []]");
-
-		served_spec(s, "{'image':'other:1','imageStageVersion':3}");
-		policy_put(s, policies[i]);
-		served_says(s, "Accepted", "of an APIPolicy needs an image with stageVersion 4");
-	}
-}
-
 static void a_default_cors_does_not_share_the_cookie_of_a_token(void **state)
 {
 	struct served *s =
@@ -360,9 +347,6 @@ static void an_override_admits_the_keys_of_the_portal_without_a_secret(void **st
 	assert_string_equal(data_entry(*state, served_get(s, KIND_SECRET, "store-deny-lists"),
 				    "policy_keys.json", NULL),
 		"{\"type\":\"apikey\"}");
-	served_spec(s, "{'image':'other:1','imageStageVersion':4}");
-	served_settle(s);
-	served_says(s, "Accepted", "in an APIPolicy needs an image with stageVersion 5");
 }
 
 static void keys_are_refused_as_a_default_and_with_users(void **state)
@@ -424,7 +408,6 @@ int main(void)
 		WITH_ARENA(a_team_cannot_name_the_objects_of_policies),
 		WITH_ARENA(limits_of_an_override_come_beside_the_four_of_a_team),
 		WITH_ARENA(a_default_limit_replaces_only_the_built_in_ones),
-		WITH_ARENA(an_image_that_would_ignore_them_is_refused),
 		WITH_ARENA(a_default_cors_does_not_share_the_cookie_of_a_token),
 		WITH_ARENA(a_default_mcp_yields_if_the_stage_would_be_too_large),
 		WITH_ARENA(a_tenant_cannot_take_the_counters_from_an_overriding_limit),

@@ -127,35 +127,12 @@ static void a_prefix_beside_a_wider_route_is_refused(void **state UNUSED)
 	served_says(s, "Accepted", "add a route with path: /web/admin/*");
 }
 
-static void a_released_image_gets_none_of_the_new_rules(void **state UNUSED)
-{
-	static const char *const rules[] = { "'match':'*','security':['users']",
-		"'match':'*','sourceRanges':{'deny':['10.0.0.1']}",
-		"'match':'*','respond':{'status':410}",
-		"'match':'later','optional':true,'respond':{'status':410}" };
-
-	for (size_t i = 0; i < ARRAY_LEN(rules); i++) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = shop_new(a,
-			arena_printf(a,
-				"{'image':'registry/store:old','imageStageVersion':7,'operations':[{%s}]}",
-				rules[i]));
-
-		served_says(s, "Ready", "needs an image with stageVersion 8");
-	}
-}
-
-static void the_portal_shows_the_header_that_the_image_reads(void **state UNUSED)
+static void the_portal_shows_the_header_that_the_gateway_reads(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = shop_new(a, "{'security':['jobs']}");
 
 	served_assert_has(s, first_operation(s), "\"name\":\"x-key\"");
-	served_spec(s, "{'image':'registry/store:old','imageStageVersion':7}");
-	served_settle(s);
-	served_says(s, "Ready", "True");
-	served_says(s, "ImageOutdated", "only in the header api_key");
-	served_assert_has(s, first_operation(s), "\"name\":\"api_key\"");
 }
 
 static void only_a_scheme_without_a_security_needs_the_default(void **state UNUSED)
@@ -178,8 +155,7 @@ int main(void)
 		cmocka_unit_test(a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional),
 		cmocka_unit_test(the_status_names_a_rule_without_an_effect),
 		cmocka_unit_test(a_prefix_beside_a_wider_route_is_refused),
-		cmocka_unit_test(a_released_image_gets_none_of_the_new_rules),
-		cmocka_unit_test(the_portal_shows_the_header_that_the_image_reads),
+		cmocka_unit_test(the_portal_shows_the_header_that_the_gateway_reads),
 		cmocka_unit_test(only_a_scheme_without_a_security_needs_the_default),
 	};
 

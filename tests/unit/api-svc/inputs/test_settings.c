@@ -48,22 +48,6 @@ static struct served *generated(struct arena *a)
 	return s;
 }
 
-/* As an operator without settings left it. */
-static void status_forget_stage_versions(struct served *s)
-{
-	struct arena *a = s->arena;
-	struct json *history = json_array(a);
-
-	json_foreach (entry, served_status(s, "history")) {
-		struct json *copy = json_dup(a, entry);
-
-		json_remove(copy, "stageVersion");
-		json_add(history, copy);
-	}
-	served_put(s, "API", "store",
-		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
-}
-
 static void a_stage_without_settings_has_no_new_member(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -72,7 +56,7 @@ static void a_stage_without_settings_has_no_new_member(void **state UNUSED)
 	served_spec(s, "{'operations':[],'basePath':''}");
 	served_settle(s);
 	assert_null(strstr(served_stage(s), "\"api\""));
-	assert_null(strstr(served_stage(s), "\"version\""));
+	assert_non_null(strstr(served_stage(s), "\"version\":10"));
 }
 
 static void the_stage_has_method_and_path_for_each_match(void **state UNUSED)
@@ -82,7 +66,6 @@ static void the_stage_has_method_and_path_for_each_match(void **state UNUSED)
 
 	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /status\"]}"));
 	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
-	assert_non_null(strstr(served_stage(s), "\"version\":2"));
 }
 
 static void a_rule_without_an_operation_keeps_the_gateway_as_it_is(void **state UNUSED)
@@ -173,92 +156,22 @@ static void a_forgotten_security_is_a_problem(void **state UNUSED)
 	assert_null(served_status(s, "problem"));
 }
 
-static void an_unknown_image_gets_no_setting(void **state UNUSED)
+static void an_image_of_any_release_gets_every_setting(void **state UNUSED)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = generated(a);
-	const struct json *before = json_dup(a, served_template(s));
+	static const char *const specs[] = { "{'image':'other:1'}",
+		"{'image':'staging/store:v1-0123456789ab'}",
+		"{'image':'staging/store:v1-0123456789ab','imageStageVersion':2}" };
 
-	served_spec(s, "{'image':'other:1'}");
-	served_settle(s);
-	served_says(s, "Accepted",
-		"False ImageTooOld: spec.basePath needs an image with stageVersion 2");
-	assert_true(json_equal(before, served_template(s)));
-	served_spec(s, "{'imageStageVersion':2}");
-	served_settle(s);
-	served_says(s, "Ready", "True");
-	served_assert_has(s, served_template(s), "other:1");
-}
-
-static void an_unknown_image_gets_no_new_extension(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	served_document(s, "v1", "x-apim-rate-limits: []");
-	served_spec(s, "{'image':'other:1'}");
-	served_settle(s);
-	served_says(s, "Accepted", "False ImageTooOld: x-apim-rate-limits needs");
-	assert_null(served_template(s));
-}
-
-static void an_unknown_image_gets_no_limit_for_each_user(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	served_put(s, "RateLimiting", "gold",
-		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':5}}");
-	served_document(s, "v1", "x-wso2-throttling-tier: gold");
-	served_spec(s, "{'image':'other:1'}");
-	served_settle(s);
-	served_says(s, "Ready", "True");
-	served_put(s, "RateLimiting", "gold", "'spec':{'per':{'claim':'sub'}}");
-	served_settle(s);
-	served_says(s, "Accepted", "False ImageTooOld: spec.per of RateLimiting \"gold\" needs");
-}
-
-static void a_released_image_gets_no_limit_in_seconds(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	served_put(s, "RateLimiting", "burst",
-		"'spec':{'type':'advance','timeUnit':'sec','unitTime':1,'requestCount':{'limit':5}}");
-	served_spec(s, "{'image':'other:1','imageStageVersion':2,'rateLimits':['burst']}");
-	served_settle(s);
-	served_says(s, "Accepted",
-		"False ImageTooOld: timeUnit sec of RateLimiting \"burst\" needs an image with stageVersion 3, "
-		"and spec.imageStageVersion is 2");
-	served_spec(s, "{'imageStageVersion':3}");
-	served_settle(s);
-	served_says(s, "Ready", "True");
-}
-
-static void a_released_image_gets_no_setting_that_it_would_ignore(void **state UNUSED)
-{
-	static const char *const cases[][2] = {
-		{ "{'cors':{'allowOrigins':['https://*.shop.example']}}",
-			"the CORS origin \"https://*.shop.example\"" },
-		{ "{'backends':[{'url':'http://a'},{'url':'http://b','when':{'header':'X'}}]}",
-			"spec.backends[1].when" },
-		{ "{'ejection':{}}", "spec.ejection" },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = served_new(a);
+		struct served *s = generated(a);
 
-		served_spec(s,
-			"{'image':'other:1','imageStageVersion':2,'backends':[{'url':'http://a'}],"
-			"'cors':{'allowOrigins':['*']}}");
+		served_spec(s, specs[i]);
+		served_spec(s, "{'bufferRequests':true}");
 		served_settle(s);
 		served_says(s, "Ready", "True");
-		served_spec(s, cases[i][0]);
-		served_settle(s);
-		served_says(s, "Accepted",
-			arena_printf(a, "False ImageTooOld: %s needs an image with stageVersion 3",
-				cases[i][1]));
+		served_says(s, "UnusedFields", "absent");
+		assert_non_null(strstr(served_stage(s), "bufferRequests"));
 	}
 }
 
@@ -292,7 +205,7 @@ static void a_promoted_image_keeps_its_settings_through_an_upgrade(void **state 
 	assert_non_null(strstr(served_stage(s), "/orders/v2"));
 }
 
-static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
+static void a_rollback_keeps_the_settings(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = generated(a);
@@ -304,10 +217,6 @@ static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
 	served_settle(s);
 	served_says(s, "Ready", "True");
 	assert_non_null(strstr(served_stage(s), "GET /audit"));
-	status_forget_stage_versions(s);
-	served_settle(s);
-	served_says(
-		s, "Accepted", "False ImageTooOld: spec.basePath is not supported by the image of");
 }
 
 static void a_rollback_hides_by_the_last_tags_of_its_image(void **state UNUSED)
@@ -362,7 +271,6 @@ static void an_optional_rule_guards_an_operation_that_comes_back(void **state UN
 	served_says(s, "Ready", "True");
 	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
 	assert_null(strstr(served_stage(s), "optional"));
-	assert_non_null(strstr(served_stage(s), "\"version\":3")); /* as for any rule with "*" */
 	served_spec(s, "{'operations':[{'match':'status','optional':'yes','hidden':true}]}");
 	served_settle(s);
 	served_says(s, "Accepted", "optional: is \"yes\", expected true or false");
@@ -373,6 +281,7 @@ static void a_promoted_image_with_other_documents_is_a_mismatch(void **state UNU
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *tested = generated(a), *s = served_new(a);
 
+	s->rt.env = json_format(a, "{'TOOLKIT_IMAGE':'t:2','RUNTIME_IMAGE':'g:2'}");
 	generate(s, "0.4.16", "internal");
 	served_spec(s, FIELDS);
 	served_spec(s, arena_printf(a, "{'image':'%s@%s'}", image_of(tested, "ref"),
@@ -395,14 +304,10 @@ int main(void)
 		cmocka_unit_test(the_ingress_has_the_base_path_of_the_field),
 		cmocka_unit_test(a_missing_security_or_rate_limit_holds_the_rollout_back),
 		cmocka_unit_test(a_forgotten_security_is_a_problem),
-		cmocka_unit_test(an_unknown_image_gets_no_setting),
-		cmocka_unit_test(an_unknown_image_gets_no_new_extension),
-		cmocka_unit_test(an_unknown_image_gets_no_limit_for_each_user),
-		cmocka_unit_test(a_released_image_gets_no_limit_in_seconds),
-		cmocka_unit_test(a_released_image_gets_no_setting_that_it_would_ignore),
+		cmocka_unit_test(an_image_of_any_release_gets_every_setting),
 		cmocka_unit_test(a_backend_of_another_namespace_needs_its_permission),
 		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
-		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
+		cmocka_unit_test(a_rollback_keeps_the_settings),
 		cmocka_unit_test(a_rollback_hides_by_the_last_tags_of_its_image),
 		cmocka_unit_test(an_optional_rule_guards_an_operation_that_comes_back),
 		cmocka_unit_test(a_promoted_image_with_other_documents_is_a_mismatch),

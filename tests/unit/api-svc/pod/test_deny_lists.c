@@ -13,7 +13,6 @@
 #define JWT "{" ISSUER("") "}"
 #define DENYING "{" ISSUER("") ",'deny':[{'claim':'sub','values':['mallory']}]}"
 #define CONSUMERS(list) "{'type':'apikey','entries':[],'consumers':[" list "]}"
-#define OLD_IMAGE "{'image':'reg:5000/gw/old:1','imageStageVersion':2}"
 
 static void security_set(struct served *s, const char *name, const char *policy)
 {
@@ -119,14 +118,14 @@ static void a_deny_reaches_the_pods_during_an_invalid_edit(void **state)
 
 static void a_deny_reaches_the_pods_that_cannot_get_a_new_shared_key(void **state)
 {
-	struct served *s =
-		running(*state, JWT, "{'image':'reg:5000/gw/old:1','imageStageVersion':8}");
+	struct served *s = running(*state, JWT, "{}");
 
+	document_break(s);
 	security_set(s, "staff",
 		"{'type':'jwt','entries':[{'issuer':'i','jwksURL':'https://keys'},{'sharedKey':'env/KEY','key':'c2VjcmV0'}],"
 		"'deny':[{'claim':'sub','values':['mallory']}]}");
 	served_reconcile(s);
-	served_says(s, "Ready", "ImageTooOld");
+	served_says(s, "Accepted", "False");
 	assert_true(secret_has(s, "store-deny-lists", "staff.json", "mallory"));
 	assert_false(secret_has(s, "store-deny-lists", "staff.json", "c2VjcmV0"));
 }
@@ -163,78 +162,6 @@ static void a_list_stays_until_no_pod_uses_its_security(void **state)
 	assert_true(secret_has(s, "store-deny-lists", "next.json", "jwt"));
 }
 
-static void a_released_image_ignores_no_rule_in_silence(void **state)
-{
-	static const char *const cases[][3] = {
-		{ DENYING, "spec.deny of Security \"staff\"", "False ImageTooOld: spec.deny" },
-		{ CONSUMERS(""), "spec.consumers of Security \"staff\"",
-			"False ImageTooOld: spec.consumers" },
-		{ "{" ISSUER(",'claims':{'a':['b']}") "}", "claims of Security \"staff\"",
-			"absent" },
-		{ "{" ISSUER(",'scopePrefix':'a/'") "}", "scopePrefix of Security \"staff\"",
-			"absent" },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct served *s = running(*state, JWT, OLD_IMAGE);
-
-		security_set(s, "staff", cases[i][0]);
-		served_settle(s);
-		served_says(s, "Ready",
-			arena_printf(*state,
-				"False ImageTooOld: %s needs an image with stageVersion 3",
-				cases[i][1]));
-		served_says(s, "AccessEnforced", cases[i][2]);
-	}
-}
-
-static void a_released_image_gets_no_claims_of_operations(void **state)
-{
-	struct served *s = running(*state, JWT, OLD_IMAGE);
-
-	served_spec(s, "{'operations':[{'match':'GET /x','claims':{'role':['admin']}}]}");
-	served_settle(s);
-	served_says(s, "Ready", "needs an image with stageVersion 3");
-}
-
-static void an_image_of_version_4_gets_no_later_settings(void **state)
-{
-	static const char *const cases[][3] = {
-		{ "{'forwardToken':true}", JWT, "spec.forwardToken" },
-		{ "{'validation':{'readOnly':'allow'}}", JWT, "spec.validation.readOnly" },
-		{ "{}", "{'type':'oauth','entries':[{'endpoint':'https://i/x/#exact'}]}",
-			"introspectionUrl of Security \"staff\"" },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct served *s =
-			running(*state, JWT, "{'image':'reg:5000/gw/old:1','imageStageVersion':4}");
-
-		served_spec(s, cases[i][0]);
-		security_set(s, "staff", cases[i][1]);
-		served_settle(s);
-		served_says(s, "Ready",
-			arena_printf(*state, "%s needs an image with stageVersion 5", cases[i][2]));
-	}
-}
-
-static void an_old_gateway_is_reported_until_it_is_replaced(void **state)
-{
-	struct served *s = running(*state, JWT, OLD_IMAGE);
-
-	memory_delete(&s->memory, KIND_POD, "shop", "p");
-	document_break(s);
-	security_set(s, "staff", DENYING);
-	served_settle(s);
-	served_says(s, "AccessEnforced", "False ImageTooOld");
-	served_document(s, "v1", "security: [staff: []]");
-	served_spec(s, "{'image':null,'imageStageVersion':null}");
-	served_reconcile(s);
-	served_says(s, "AccessEnforced", "until the pods with the old image are replaced");
-	served_settle(s);
-	served_says(s, "AccessEnforced", "absent");
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -243,10 +170,6 @@ int main(void)
 		WITH_ARENA(a_deny_reaches_the_pods_that_cannot_get_a_new_shared_key),
 		WITH_ARENA(a_consumer_is_removed_during_an_invalid_edit),
 		WITH_ARENA(a_list_stays_until_no_pod_uses_its_security),
-		WITH_ARENA(a_released_image_ignores_no_rule_in_silence),
-		WITH_ARENA(a_released_image_gets_no_claims_of_operations),
-		WITH_ARENA(an_image_of_version_4_gets_no_later_settings),
-		WITH_ARENA(an_old_gateway_is_reported_until_it_is_replaced),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -106,17 +106,6 @@ static void a_member_reports_a_key_that_is_held_back(void **state)
 	added_key_check(sharing_with_member(*state), sharing_settle);
 }
 
-static void an_image_below_version_9_refuses_the_security(void **state)
-{
-	struct served *s = served_new(*state);
-
-	protect(s);
-	served_spec(s, "{'image':'reg:5000/gw/old:1','imageStageVersion':8}");
-	served_reconcile(s);
-	served_says(
-		s, "Ready", "sharedKey of Security \"login\" needs an image with stageVersion 9");
-}
-
 /* security-svc never writes such a Secret, so this is the second line of defence. */
 static struct served *with_operators_key(struct arena *a, const char *security)
 {
@@ -154,7 +143,6 @@ int main(void)
 		WITH_ARENA(a_members_key_is_packed_and_replaced),
 		WITH_ARENA(a_key_that_an_invalid_edit_holds_back_is_reported),
 		WITH_ARENA(a_member_reports_a_key_that_is_held_back),
-		WITH_ARENA(an_image_below_version_9_refuses_the_security),
 		WITH_ARENA(no_key_of_the_operators_namespace_is_used),
 	};
 

@@ -1,68 +1,22 @@
-/* Gateways of both versions of the portal's live list. */
+/* What api-svc gives a gateway for the portal's live list. */
 #include "gateway/core/auth/revoked.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/served.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
-static struct served *pinned_api(struct arena *a)
+static struct served *api_with_portal(struct arena *a)
 {
 	struct served *s = served_new(a);
 
 	served_configure(s, "portal",
 		"{'issuer':'https://portal/oauth2/token','audience':'gateway',"
 		"'jwksURL':'https://portal/oauth2/jwks','liveURL':'https://portal/gateway/live'}");
-	served_spec(s, "{'image':'reg:5000/gw/old:1','imageStageVersion':6}");
 	served_settle(s);
 	return s;
-}
-
-static void api_secure(struct served *s)
-{
-	const char *policy = json_text(s->arena,
-		json_format(s->arena,
-			"{'type':'jwt','entries':[{'issuer':'i','jwksURL':'https://keys'}]}"));
-
-	served_put(s, "Secret", "staff-security",
-		arena_printf(s->arena, "'data':{'security.json':'%s'}",
-			base64_encode(s->arena, policy, strlen(policy))));
-	served_document(s, "v1", "security: [staff: []]");
-	served_settle(s);
-}
-
-static void image_unpin(struct served *s)
-{
-	served_spec(s, "{'image':null,'imageStageVersion':null}");
-	served_reconcile(s);
-}
-
-static void list_set_full(struct served *s, bool is_full)
-{
-	served_configure(
-		s, "portal", is_full ? "{'liveListFull':'true'}" : "{'liveListFull':null}");
-	served_settle(s);
-}
-
-static void a_full_old_list_is_reported_while_an_old_image_runs(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = pinned_api(a);
-
-	list_set_full(s, true);
-	served_says(s, "AccessEnforced", "absent"); /* all its operations are open */
-	api_secure(s);
-	served_says(s, "AccessEnforced", "False ImageTooOld: the portal has more revocations");
-	list_set_full(s, false);
-	served_says(s, "AccessEnforced", "absent");
-	list_set_full(s, true);
-	image_unpin(s);
-	served_says(s, "AccessEnforced", "if no new image rolls out");
-	served_settle(s);
-	served_says(s, "AccessEnforced", "absent");
 }
 
 static const char *probe_path(struct served *s, const char *probe)
@@ -75,46 +29,22 @@ static const char *probe_path(struct served *s, const char *probe)
 static void only_the_readiness_probe_waits_for_the_list(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = pinned_api(a);
+	struct served *s = api_with_portal(a);
 
-	assert_string_equal(probe_path(s, "livenessProbe"), "/health");
-	image_unpin(s);
-	served_settle(s);
 	assert_string_equal(probe_path(s, "startupProbe"), "/health/?live");
 	assert_string_equal(probe_path(s, "livenessProbe"), "/health/?live");
 	assert_string_equal(probe_path(s, "readinessProbe"), "/health");
 }
 
-static void a_block_that_an_old_image_ignores_is_reported(void **state UNUSED)
+static void keys_are_renewed_for_their_mark(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = pinned_api(a);
-
-	served_configure(s, "portal", "{'statusNamespace':'wso2-system'}");
-	api_secure(s);
-	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":false");
-	served_says(s, "AccessEnforced", "absent");
-	served_configure(s, portal_status_name(a, "shop", "store"), "{'hasBlocks':'true'}");
-	served_settle(s);
-	served_says(s, "AccessEnforced", "still accepts its tokens and keys");
-	image_unpin(s);
-	served_settle(s);
-	served_says(s, "AccessEnforced", "absent");
-	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
-}
-
-static void keys_are_renewed_for_their_mark_only_if_the_image_reads_it(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = pinned_api(a);
+	struct served *s = api_with_portal(a);
 
 	served_configure(s, "portal", "{'jwks':'{\\\"keys\\\":[{\\\"kid\\\":\\\"one\\\"}]}'}");
 	served_settle(s);
 	served_configure(s, "portal",
 		"{'jwks':'{\\\"keys\\\":[{\\\"kid\\\":\\\"one\\\"},{\\\"apim_api_keys\\\":true}]}'}");
-	served_settle(s);
-	assert_null(strstr(json_text(a, served_template(s)), "apim_api_keys"));
-	image_unpin(s);
 	served_settle(s);
 	assert_non_null(strstr(json_text(a, served_template(s)), "apim_api_keys"));
 }
@@ -218,6 +148,7 @@ static void the_state_for_kubectl_includes_a_publishers_change(void **state UNUS
 	served_spec(s, "{'basePath':'/a','portal':{'state':'DEPRECATED'}}");
 	served_settle(s);
 	assert_string_equal(json_get_str(served_status(s, "portal"), "state"), "DEPRECATED");
+	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
 	served_configure(s, portal_status_name(a, "shop", "store"),
 		json_text(a, json_format(a, "{'overrides':%s}",
 				     "[{\"basePath\":\"/a\",\"state\":\"RETIRED\"}]")));
@@ -228,10 +159,8 @@ static void the_state_for_kubectl_includes_a_publishers_change(void **state UNUS
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_full_old_list_is_reported_while_an_old_image_runs),
 		cmocka_unit_test(only_the_readiness_probe_waits_for_the_list),
-		cmocka_unit_test(keys_are_renewed_for_their_mark_only_if_the_image_reads_it),
-		cmocka_unit_test(a_block_that_an_old_image_ignores_is_reported),
+		cmocka_unit_test(keys_are_renewed_for_their_mark),
 		cmocka_unit_test(pods_mount_their_own_blocks_even_while_the_api_is_invalid),
 		cmocka_unit_test(too_many_blocks_of_a_member_open_nothing_and_spare_the_others),
 		cmocka_unit_test(a_member_keeps_its_blocks_while_its_secret_is_missing),

@@ -207,40 +207,9 @@ static void invalid_plans_are_refused(void **state UNUSED)
 	}
 }
 
-static void an_image_that_cannot_follow_plans_is_reported(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = api_with_plans(a, "[{'name':'Gold'}]");
-
-	served_spec(s, "{'image':'registry/store:old','imageStageVersion':3}");
-	served_settle(s);
-	served_says(s, "UnusedFields", "keep the plan that they were issued with");
-	served_spec(s, "{'imageStageVersion':4}");
-	served_settle(s);
-	assert_null(strstr(json_text(a, served_get(s, KIND_API, "store")), "keep the plan"));
-}
-
-static void an_image_that_may_ignore_suspensions_is_reported(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	served_spec(s, "{'image':'registry/store:old'}");
-	served_settle(s);
-	served_says(s, "UnusedFields", "absent");
-	served_configure(s, "portal", "{'issuer':'https://portal'}");
-	served_settle(s);
-	served_says(s, "UnusedFields", "may ignore the portal's suspensions");
-	served_spec(s, "{'imageStageVersion':2}");
-	served_settle(s);
-	served_says(s, "UnusedFields", "absent");
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(an_image_that_may_ignore_suspensions_is_reported),
-		cmocka_unit_test(an_image_that_cannot_follow_plans_is_reported),
 		cmocka_unit_test(plans_have_titles_and_turn_the_limit_headers_on),
 		cmocka_unit_test(plans_are_listed_with_their_limits),
 		cmocka_unit_test(an_offer_to_customers_ends_also_while_the_api_is_invalid),

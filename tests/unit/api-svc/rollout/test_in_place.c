@@ -262,30 +262,6 @@ static void a_rollout_does_not_bring_in_a_refused_issuer(void **state UNUSED)
 	assert_string_equal(entry(s, "new-issuers"), "");
 }
 
-static void a_released_image_gets_a_rollout(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = running(a, JWT("good"));
-
-	edit(s, "{'image':'reg:5000/gw/old:1','imageStageVersion':2,'timeoutSeconds':5}");
-	served_assert_has(s, served_template(s), "timeoutSeconds");
-	assert_null(served_stage_secret(s));
-}
-
-static void a_gateway_without_reports_gets_rollouts_from_then_on(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = running(a, JWT("good"));
-
-	json_set(a, responses, "a", json_format(a, "{'status':404,'error':'no report'}"));
-	edit(s, "{'timeoutSeconds':5}");
-	served_reconcile_after(s, 1);
-	memory_delete(&s->memory, KIND_POD, "shop", "a");
-	served_settle(s);
-	served_assert_has(s, served_template(s), "timeoutSeconds");
-	served_says(s, "Ready", "True");
-}
-
 static void pod_loads_credentials(struct served *s)
 {
 	pod_reports(s, "a", "credentials",
@@ -398,8 +374,6 @@ int main(void)
 		cmocka_unit_test(a_pod_that_cannot_be_asked_gets_time),
 		cmocka_unit_test(old_pods_keep_their_stage_until_the_rollout_ends),
 		cmocka_unit_test(a_rollout_does_not_bring_in_a_refused_issuer),
-		cmocka_unit_test(a_released_image_gets_a_rollout),
-		cmocka_unit_test(a_gateway_without_reports_gets_rollouts_from_then_on),
 		cmocka_unit_test(a_password_is_awaited_until_the_pod_reports_it),
 		cmocka_unit_test(a_new_or_changed_file_is_awaited_until_the_pod_reports_it),
 		cmocka_unit_test(the_first_certificate_is_awaited_until_the_pod_reports_it),

@@ -29,7 +29,6 @@ enum {
 
 static struct pod_state {
 	const char *secret;
-	int stage_version;
 	struct json *response;
 	const struct contract *contract;
 } pod;
@@ -58,8 +57,6 @@ static const struct contract *pod_compile(struct served *s, const char *stage)
 	struct err err;
 
 	assert_true(stage_read(s->arena, stage, strlen(stage), &in, &err));
-	if (in.stage_version > pod.stage_version)
-		return NULL;
 	c = toolkit_compile(s->arena, &in, &(struct toolkit_diagnostics){ 0 });
 	return c && c->apis->paths->operations->timeout_ms != REFUSED_TIMEOUT_MS ? c : NULL;
 }
@@ -146,8 +143,7 @@ static void api_start(struct served *s, const char *spec)
 
 	served_spec(s, spec);
 	served_settle(s);
-	pod = (struct pod_state){ .secret = ref_of(served_stage_secret(s)).name,
-		.stage_version = STAGE_VERSION };
+	pod = (struct pod_state){ .secret = ref_of(served_stage_secret(s)).name };
 	pod_load(s);
 	memory_put(&s->memory,
 		json_text(a,
@@ -371,26 +367,6 @@ static void a_closed_operation_forwards_only_the_tokens_of_an_own_default(void *
 		converge(s);
 		assert_false(gateway_is_open());
 		assert_int_equal(pod.contract->apis->forwarded.n, cases[i].forwards);
-		assert_int_equal(strstr(entry(s, "conf"), "ownDefault") != NULL, cases[i].forwards);
-	}
-}
-
-static void an_image_that_is_too_old_refuses_the_update(void **state)
-{
-	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
-
-	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
-		struct served *s = running(*state, "{}");
-
-		pod.stage_version = 4;
-		served_spec(s, edits[i]);
-		policy_put(s, STRICT);
-		converge(s);
-		served_says(s, "PolicyApplied", "True Applied");
-		policy_put(s, "{'defaults':{'cors':{'allowOrigins':['https://a.example']}}}");
-		converge(s);
-		served_says(s, "PolicyApplied", "False RevisionRefused");
-		assert_null(strstr(entry(s, "conf"), "cors"));
 	}
 }
 
@@ -467,7 +443,6 @@ int main(void)
 		WITH_ARENA(a_closed_operation_gets_the_security_of_the_accepted_stage),
 		WITH_ARENA(an_unready_default_of_the_team_does_not_hold_back_a_policy),
 		WITH_ARENA(a_closed_operation_forwards_only_the_tokens_of_an_own_default),
-		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
 		WITH_ARENA(a_refused_write_of_another_object_does_not_hold_back_a_policy),

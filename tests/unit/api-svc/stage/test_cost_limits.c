@@ -36,22 +36,17 @@ static void spec_settle(struct served *s, const char *spec)
 	served_settle(s);
 }
 
-static void a_released_image_is_refused_only_for_an_api_with_cost(void **state UNUSED)
+static void the_stage_of_an_api_without_cost_has_no_cost(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
 
 	plan_publish(s);
 	limit_put(s, "'cost':{'limit':9}");
-	spec_settle(s, "{'image':'other:1','imageStageVersion':6}");
+	spec_settle(s, "{}");
 	served_says(s, "Ready", "True");
 	assert_non_null(strstr(served_stage(s), "\"tokens\""));
 	assert_null(strstr(served_stage(s), "\"cost\""));
-	spec_settle(s, "{'rateLimits':['budget']}");
-	served_says(s, "Accepted", "False ImageTooOld: spec.cost of RateLimiting \"budget\"");
-	spec_settle(s, "{'cost':{'format':'llm'}}");
-	served_says(
-		s, "Accepted", "False ImageTooOld: spec.cost needs an image with stageVersion 7");
 }
 
 static void a_limit_or_plan_on_cost_needs_the_setting(void **state UNUSED)
@@ -99,7 +94,7 @@ static void an_invalid_cost_is_named(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_released_image_is_refused_only_for_an_api_with_cost),
+		cmocka_unit_test(the_stage_of_an_api_without_cost_has_no_cost),
 		cmocka_unit_test(a_limit_or_plan_on_cost_needs_the_setting),
 		cmocka_unit_test(an_invalid_cost_is_named),
 	};

@@ -12,7 +12,7 @@ static void limit_put(struct served *s, const char *type, const char *value)
 	served_settle(s);
 }
 
-static void the_stage_has_the_field_and_a_released_image_is_refused(void **state UNUSED)
+static void the_stage_has_the_field(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
@@ -21,12 +21,6 @@ static void the_stage_has_the_field_and_a_released_image_is_refused(void **state
 	limit_put(s, "advance", "true");
 	served_says(s, "Ready", "True");
 	assert_non_null(strstr(served_stage(s), "\"countTogether\":true"));
-	served_spec(s, "{'image':'other:1','imageStageVersion':9}");
-	served_settle(s);
-	served_says(s, "Accepted",
-		"False ImageTooOld: spec.countTogether of RateLimiting \"sign-ins\"");
-	limit_put(s, "advance", "false");
-	served_says(s, "Ready", "True");
 }
 
 static void an_invalid_value_is_named(void **state UNUSED)
@@ -44,7 +38,7 @@ static void an_invalid_value_is_named(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_stage_has_the_field_and_a_released_image_is_refused),
+		cmocka_unit_test(the_stage_has_the_field),
 		cmocka_unit_test(an_invalid_value_is_named),
 	};
 

@@ -114,7 +114,7 @@ static void a_secret_that_a_variable_or_another_secret_displaces_is_reported(voi
 	served_says(s, "UnusedFields", "Secret \"later\" replaces");
 }
 
-static void a_canary_without_the_secret_is_named_as_the_image_treats_it(void **state UNUSED)
+static void a_canary_without_the_secret_is_named(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
@@ -125,9 +125,6 @@ static void a_canary_without_the_secret_is_named_as_the_image_treats_it(void **s
 	served_says(s, "UnusedFields", "absent");
 	use_login(s, "store", "http://products", "x");
 	served_says(s, "UnusedFields", "calls to http://next:81 go without Secret \"login\"");
-	served_spec(s, "{'image':'other:1','imageStageVersion':7}");
-	served_settle(s);
-	served_says(s, "UnusedFields", "no backend gets Secret \"login\": list all URLs");
 }
 
 static void a_user_name_that_is_replaced_or_lacks_its_password_is_reported(void **state UNUSED)
@@ -152,7 +149,7 @@ static void header_secret_put(struct served *s, const char *name, const char *he
 			base64_encode(s->arena, header, strlen(header))));
 }
 
-static void a_secrets_header_is_only_referred_to_and_needs_a_new_image(void **state UNUSED)
+static void a_secrets_header_is_only_referred_to(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
@@ -170,23 +167,19 @@ static void a_secrets_header_is_only_referred_to_and_needs_a_new_image(void **st
 	header_secret_put(s, "key", "x_id");
 	served_settle(s);
 	served_says(s, "UnusedFields", "Secret \"key\" replaces Secret \"id\"");
-	served_spec(s, "{'image':'other:1','imageStageVersion':2}");
-	served_settle(s);
-	served_says(s, "Accepted",
-		"the entry header of Secret \"id\" needs an image with stageVersion 3");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_canary_without_the_secret_is_named_as_the_image_treats_it),
+		cmocka_unit_test(a_canary_without_the_secret_is_named),
 		cmocka_unit_test(passwords_outside_a_backend_secret_are_refused),
 		cmocka_unit_test(many_warnings_do_not_hide_a_password_in_a_document),
 		cmocka_unit_test(a_backend_secret_is_only_referred_to_and_its_edit_rolls_the_pods),
 		cmocka_unit_test(a_secret_has_to_name_the_api_and_its_backends),
 		cmocka_unit_test(a_secret_that_a_variable_or_another_secret_displaces_is_reported),
 		cmocka_unit_test(a_user_name_that_is_replaced_or_lacks_its_password_is_reported),
-		cmocka_unit_test(a_secrets_header_is_only_referred_to_and_needs_a_new_image),
+		cmocka_unit_test(a_secrets_header_is_only_referred_to),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -66,8 +66,6 @@ static void what_cannot_work_is_refused_with_a_remedy(void **state UNUSED)
 			.message = "with spec.httpRoute" },
 		{ .spec = "{'service':{'port':80}}", .message = "set spec.service.port to 443" },
 		{ "apim-config", "{'httpsPort':'9097'}", "{}", "needs port 9097" },
-		{ .spec = "{'image':'reg:5000/gw/old:1','imageStageVersion':9}",
-			.message = "redirectHTTP needs an image with stageVersion 10" },
 		{ .spec = "{'sharedGateway':'team'}", .message = "move it to SharedGateway" },
 		{ .spec = "{'service':{'redirectHTTP':false,'acmeHosts':['a.example']}}",
 			.message = "set spec.service.redirectHTTP" },

@@ -68,7 +68,7 @@ static void each_extension_of_an_operation_is_a_guard_or_known_to_be_none(void *
 
 		for (size_t i = 0; i < ARRAY_LEN(examples); i++)
 			is_known |= str_eq(examples[i].key, row->name);
-		if (!is_known && row->in_rules_since == 0 &&
+		if (!is_known && !row->is_root_extension &&
 			row->levels & 1U << EXTENSION_AT_OPERATION)
 			fail_msg("add %s to guard_table.c and `examples`, or to `others`",
 				row->name);

@@ -49,7 +49,6 @@ static void descriptions_change_the_stage_and_not_the_bundle(void **state)
 	assert_null(off.fields);
 	assert_string_equal(bundle_text(*state, &x, &err), bundle_text(*state, &y, &err));
 	assert_string_not_equal(stage_text(*state, &x), stage_text(*state, &y));
-	assert_string_equal(stage_need_of(*state, &y, &scan).setting, "x-apim-mcp");
 }
 
 static void the_largest_part_of_a_stage_is_named(void **state)

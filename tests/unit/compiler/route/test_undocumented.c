@@ -83,16 +83,6 @@ static void an_operation_keeps_the_guards_of_the_route_around_it(void **state UN
 }
 /* clang-format on */
 
-static void the_field_needs_an_image_that_reads_it(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct toolkit_inputs in = api_of(a, ORDERS, REST(""), "");
-	struct toolkit_scan scan;
-
-	toolkit_scan(a, &in, &scan);
-	assert_int_equal(scan.need.version, 10);
-}
-
 static void check_notes_an_open_route_with_the_built_in_limit(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -201,7 +191,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_operation_keeps_the_guards_of_the_route_around_it),
-		cmocka_unit_test(the_field_needs_an_image_that_reads_it),
 		cmocka_unit_test(check_notes_an_open_route_with_the_built_in_limit),
 		cmocka_unit_test(check_notes_the_methods_that_a_guarded_operation_closes),
 		cmocka_unit_test(diff_names_each_default_that_a_document_changes),

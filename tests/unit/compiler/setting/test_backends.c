@@ -108,7 +108,7 @@ static void the_field_warns_of_each_loss_until_it_is_replaced(void **state)
 	}
 }
 
-static void the_settings_are_checked_and_need_stage_8(void **state)
+static void the_settings_are_checked(void **state)
 {
 	static const struct example examples[] = {
 		{ "", "", "retryOn: [503]", "spec.retryOn: has no effect" },
@@ -131,7 +131,6 @@ static void the_settings_are_checked_and_need_stage_8(void **state)
 		const struct toolkit_scan scan = example_scan(*state, examples[i]);
 
 		assert_int_equal(scan.diagnostics.warnings, 0);
-		assert_int_equal(scan.need.version, 8);
 	}
 }
 
@@ -197,7 +196,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(the_field_warns_of_each_loss_until_it_is_replaced),
-		WITH_ARENA(the_settings_are_checked_and_need_stage_8),
+		WITH_ARENA(the_settings_are_checked),
 		WITH_ARENA(a_rule_needs_its_target_endpoint_instead_of_the_documents),
 		WITH_ARENA(diff_warns_of_fields_that_change_routing_or_failures),
 		WITH_ARENA(explain_names_each_setting_with_its_source),

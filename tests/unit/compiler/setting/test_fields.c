@@ -100,76 +100,6 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 	}
 }
 
-static void a_setting_that_released_images_lack_needs_version_3(void **state)
-{
-	static const char *const rows[][3] = {
-		{ SERVER, "{'operations':[" OPEN "]}", "spec.operations[0].match \"*\"" },
-		{ SERVER, "{'operations':[{'match':'add','validation':{'requests':'enforce'}}]}",
-			"spec.operations[0].validation" },
-		{ SERVER, "{'mcp':{'enabled':false,'path':'/tools'}}", "spec.mcp.path" },
-		{ SERVER, "{'mcp':{'enabled':false,'outputSchemas':false}}",
-			"spec.mcp.outputSchemas" },
-		{ SERVER, "{'authHeader':{'name':'X-Token'}}", "spec.authHeader" },
-		{ SERVER, "{'encodedSemicolons':true}", "spec.encodedSemicolons" },
-		{ SERVER, "{'headers':{'request':{'set':{'X-Forwarded-Prefix':'/a'}}}}",
-			"a rule for the header X-Forwarded-Prefix" },
-		{ SERVER "\nx-wso2-auth-header: {scheme: token}", "{}", "x-wso2-auth-header" },
-		{ SERVER "\nx-wso2-auth-header: X-Token", "{}", NULL },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		const struct toolkit_inputs in = inputs_of(*state, rows[i][0], rows[i][1]);
-		struct toolkit_scan scan;
-		struct stage_need need;
-
-		toolkit_scan(*state, &in, &scan);
-		need = stage_need_of(*state, &in, &scan);
-		if (need.version != (rows[i][2] ? 3 : 1) || !str_eq(need.setting, rows[i][2]))
-			fail_msg("row %zu: %d for %s", i, need.version, need.setting);
-	}
-}
-
-static void a_setting_that_is_newer_than_0_5_0_needs_version_7(void **state)
-{
-	static const char *const rows[][2] = {
-		{ "{'errorBody':'{}'}", "spec.errorBody" },
-		{ MOVED, "spec.operations[0].backendPath" },
-		{ "{" OWN_SERVER "}", "spec.mcp.server" },
-		{ "{'apiPolicies':[{'name':'p','overrides':{'errorBody':'{}'}}]}",
-			"x-apim-error-body" },
-		{ "{'errors':'wso2','apiPolicies':[{'name':'p','defaults':{'errorBody':'{}'}}]}",
-			NULL },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		const struct toolkit_inputs in = inputs_of(*state, SERVER, rows[i][0]);
-		struct toolkit_scan scan;
-
-		toolkit_scan(*state, &in, &scan);
-		const struct stage_need need = stage_need_of(*state, &in, &scan);
-
-		if (!str_eq(need.version == 7 ? need.setting : NULL, rows[i][1]))
-			fail_msg("row %zu: %d for %s", i, need.version, need.setting);
-	}
-}
-
-static void merged_slashes_and_the_newer_members_of_cors_need_version_8(void **state)
-{
-	static const char *const rows[] = { "{'mergeSlashes':true}", CORS("'exposeHeaders':['A']"),
-		CORS("'maxAgeSeconds':0") };
-
-	for (size_t i = 0; i < 2 * ARRAY_LEN(rows); i++) {
-		const char *fields = arena_printf(*state,
-			i % 2 ? "{'apiPolicies':[{'name':'p','overrides':%s}]}" : "%s",
-			rows[i / 2]);
-		const struct toolkit_inputs in = inputs_of(*state, SERVER, fields);
-		struct toolkit_scan scan;
-
-		toolkit_scan(*state, &in, &scan);
-		assert_int_equal(stage_need_of(*state, &in, &scan).version, 8);
-	}
-}
-
 static void diff_reports_the_settings_that_lock_callers_out(void **state)
 {
 	static const char *const rows[][3] = {
@@ -235,9 +165,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(explain_merges_slashes_as_the_gateway_does),
 		WITH_ARENA(each_refusal_and_warning_names_its_remedy),
-		WITH_ARENA(a_setting_that_released_images_lack_needs_version_3),
-		WITH_ARENA(a_setting_that_is_newer_than_0_5_0_needs_version_7),
-		WITH_ARENA(merged_slashes_and_the_newer_members_of_cors_need_version_8),
 		WITH_ARENA(diff_reports_the_settings_that_lock_callers_out),
 	};
 

@@ -84,9 +84,6 @@ static void sources_check(unsigned int combination)
 		service->response_headers.n, json_len(json_get(strongest, "responseHeaders")));
 	assert_true(str_eq(service->sign_in_url, json_get_str(strongest, "signInUrl")));
 	displaced_check(m, v);
-	/* An older image must never get a stage with a member that it does not know. */
-	assert_int_equal(
-		scan.need.version >= 6, strstr(json_text(a, scan.fields), "protocol") != NULL);
 }
 
 static void the_protocol_comes_from_the_source_of_the_url(void **state UNUSED)

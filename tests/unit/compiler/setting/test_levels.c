@@ -72,7 +72,7 @@ static const char *explained(
 	return text;
 }
 
-static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void **state)
+static void a_setting_in_a_rule_shows_in_explain_and_diff(void **state)
 {
 	/* The field, its value, the value in `explain`, and what `diff` reports. */
 	static const char *const cases[][4] = {
@@ -95,7 +95,7 @@ static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void
 		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
 		struct toolkit_diagnostics found = { 0 };
 
-		assert_int_equal(assert_check(a, PATHS, fields, "").need.version, 9);
+		assert_check(a, PATHS, fields, "");
 		assert_string_equal(explained(a, PATHS, fields, c[0]),
 			arena_printf(a, "%s (spec.operations[0], GET /x)\n", c[2]));
 		toolkit_diff(a, &old, &fresh, &found, NULL);
@@ -103,7 +103,7 @@ static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void
 	}
 }
 
-static void rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff(void **state)
+static void rewrite_redirects_shows_in_explain_and_diff(void **state)
 {
 	static const char *const cases[][2] = { { "rewriteRedirects: false",
 							"false (spec.rewriteRedirects)\n" },
@@ -116,7 +116,7 @@ static void rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff(void 
 		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
 		struct toolkit_diagnostics found = { 0 };
 
-		assert_int_equal(assert_check(a, PATHS, fields, "").need.version, 10);
+		assert_check(a, PATHS, fields, "");
 		assert_string_equal(explained(a, PATHS, fields, "rewriteRedirects"), cases[i][1]);
 		toolkit_diff(a, &old, &fresh, &found, NULL);
 		assert_reported(a, &found, fields, ".rewriteRedirects: changed");
@@ -124,7 +124,7 @@ static void rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff(void 
 	assert_check(a, PATHS, "rewriteRedirects: all", "spec.rewriteRedirects: ");
 }
 
-static void settings_for_requests_need_stage_10_and_show_in_explain_and_diff(void **state)
+static void settings_for_requests_show_in_explain_and_diff(void **state)
 {
 	/* The field, its value, and the value in `explain`. */
 	static const char *const cases[][3] = {
@@ -142,28 +142,11 @@ static void settings_for_requests_need_stage_10_and_show_in_explain_and_diff(voi
 		const struct toolkit_inputs old = api_of(a, PATHS, "");
 		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
 		struct toolkit_diagnostics found = { 0 };
-		const struct toolkit_scan scan = assert_check(a, PATHS, fields, "");
 
-		assert_int_equal(stage_need_of(a, &fresh, &scan).version, 10);
+		assert_check(a, PATHS, fields, "");
 		assert_non_null(strstr(explained(a, PATHS, fields, c[0]), c[2]));
 		toolkit_diff(a, &old, &fresh, &found, NULL);
 		assert_reported(a, &found, fields, arena_printf(a, "%s: changed", c[0]));
-	}
-}
-
-static void a_policy_with_a_header_from_the_request_needs_stage_10(void **state)
-{
-	static const char *const cases[] = {
-		POLICY("defaults", "headers: {request: {fromRequest: {A: url}}}"),
-		POLICY("overrides", "headers: {request: {fromRequest: {A: url}}}"),
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const struct toolkit_inputs in = api_of(*state, PATHS, cases[i]);
-		struct toolkit_scan scan;
-
-		toolkit_scan(*state, &in, &scan);
-		assert_int_equal(stage_need_of(*state, &in, &scan).version, 10);
 	}
 }
 
@@ -384,14 +367,10 @@ static void the_extension_for_the_cache_is_a_source_of_the_field(void **state)
 	struct arena *a = *state;
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const struct toolkit_inputs in = api_of(a, paths, cases[i].fields);
 		const struct contract *c = compiled(a, paths, cases[i].fields);
 		const bool is_from_extension = cases[i].is_from_extension;
-		struct toolkit_scan scan;
 
-		toolkit_scan(a, &in, &scan);
 		assert_int_equal(c->apis->paths->operations->traffic->cache_s, cases[i].seconds);
-		assert_int_equal(scan.need.version < 9, is_from_extension);
 		assert_int_equal(
 			*explained(a, paths, cases[i].fields, "x-wso2-response-cache") != '\0',
 			is_from_extension);
@@ -430,22 +409,21 @@ static void a_default_for_failures_yields_to_the_backends_own_value(void **state
 	}
 }
 
-static void a_policy_for_failures_needs_stage_9_and_no_retries(void **state)
+static void a_policy_for_failures_needs_no_retries(void **state)
 {
 	static const char *const policies[] = { POLICY("defaults", "retryOn: [502]"),
 		POLICY("overrides", "retryOn: [502]"), POLICY("defaults", "circuitBreaker: {}") };
 
 	for (size_t i = 0; i < ARRAY_LEN(policies); i++)
-		assert_int_equal(assert_check(*state, PATHS, policies[i], "").need.version, 9);
+		assert_check(*state, PATHS, policies[i], "");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WITH_ARENA(a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff),
-		WITH_ARENA(rewrite_redirects_needs_stage_10_and_shows_in_explain_and_diff),
-		WITH_ARENA(settings_for_requests_need_stage_10_and_show_in_explain_and_diff),
-		WITH_ARENA(a_policy_with_a_header_from_the_request_needs_stage_10),
+		WITH_ARENA(a_setting_in_a_rule_shows_in_explain_and_diff),
+		WITH_ARENA(rewrite_redirects_shows_in_explain_and_diff),
+		WITH_ARENA(settings_for_requests_show_in_explain_and_diff),
 		WITH_ARENA(a_header_from_the_request_needs_a_known_value_and_a_free_name),
 		WITH_ARENA(equal_settings_are_stored_once),
 		WITH_ARENA(mistakes_are_reported_at_the_rule),
@@ -458,7 +436,7 @@ int main(void)
 		WITH_ARENA(joined_operations_need_the_same_headers),
 		WITH_ARENA(the_extension_for_the_cache_is_a_source_of_the_field),
 		WITH_ARENA(a_default_for_failures_yields_to_the_backends_own_value),
-		WITH_ARENA(a_policy_for_failures_needs_stage_9_and_no_retries),
+		WITH_ARENA(a_policy_for_failures_needs_no_retries),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

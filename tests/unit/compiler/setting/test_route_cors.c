@@ -110,15 +110,6 @@ static void diff_compares_the_cors_that_an_operation_gets(void **state UNUSED)
 }
 /* clang-format on */
 
-static void a_routes_cors_and_any_port_need_stage_10(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-
-	assert_int_equal(checked(a, ALLOWS("'https://*.shop.test'") ROUTE("")).need.version, 9);
-	assert_int_equal(checked(a, ROUTE(NONE)).need.version, 10);
-	assert_int_equal(checked(a, ALLOWS("'http://localhost:*'") ROUTE("")).need.version, 10);
-}
-
 static void a_note_names_the_route_that_preflights_need(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -173,7 +164,6 @@ int main(void)
 		cmocka_unit_test(mistakes_are_reported_at_the_route),
 		cmocka_unit_test(a_narrower_route_keeps_the_origins_of_the_cookie),
 		cmocka_unit_test(diff_compares_the_cors_that_an_operation_gets),
-		cmocka_unit_test(a_routes_cors_and_any_port_need_stage_10),
 		cmocka_unit_test(a_note_names_the_route_that_preflights_need),
 		cmocka_unit_test(explain_shows_only_the_value_that_applies),
 	};

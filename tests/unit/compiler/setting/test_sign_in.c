@@ -16,7 +16,6 @@
 struct result {
 	const struct model_operation *op; /* as a gateway reads it from the stage */
 	const char *messages;
-	int stage_version;
 };
 
 static struct result result_of(struct arena *a, const char *operation, const char *fields)
@@ -41,7 +40,7 @@ static struct result result_of(struct arena *a, const char *operation, const cha
 		a, &d, &(struct toolkit_inputs){ .fields = scan.fields }, &scan.diagnostics)
 						->paths.at[0];
 
-	return (struct result){ path->operations.at[0], messages, scan.need.version };
+	return (struct result){ path->operations.at[0], messages };
 }
 
 /* An empty `expected` means that there must be no message. */
@@ -104,7 +103,6 @@ static void a_sign_in_evades_no_policy(void **state UNUSED)
 			r.op->contract.sign_in != cases[i].sign_in)
 			fail_msg("%s: secured %d, sign-in %d", cases[i].fields, r.op->secured,
 				(int)r.op->contract.sign_in);
-		assert_int_equal(r.stage_version, 7);
 	}
 }
 

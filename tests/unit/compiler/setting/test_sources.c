@@ -42,7 +42,6 @@ struct result {
 	const char *text; /* shows the guards of POST /a */
 	const char *warnings;
 	const char *changes;
-	int stage_version;
 };
 
 static const char *given(const char *text)
@@ -117,7 +116,6 @@ static struct result compiled(struct arena *a, struct api api)
 	vec_foreach (const struct toolkit_change *, c, &scan.changes)
 		r.changes = arena_printf(a, "%s%s\n", r.changes, c->text);
 	in.fields = scan.fields;
-	r.stage_version = stage_need_of(a, &in, &scan).version;
 	text = stage_text(a, &in);
 	assert_true(stage_read(a, text, strlen(text), &pod, &err));
 	assert_true(bundle_read(a, bundle_text(a, &in, &err), &pod, &err));
@@ -192,7 +190,7 @@ static bool source_set(
 	const bool at_root = row->levels & 1U << EXTENSION_AT_ROOT;
 	/* A rule's ranges are a separate check, and no source of the API's. */
 	const bool at_operation =
-		row->in_rules_since == 0 && row->levels & 1U << EXTENSION_AT_OPERATION;
+		!row->is_root_extension && row->levels & 1U << EXTENSION_AT_OPERATION;
 
 	api->members[s] = arena_printf(
 		a, "%s: %s", s >= ROOT && s <= OVERLAY ? row->name : row->field, value);
@@ -268,10 +266,6 @@ static void a_default_for_cors_applies_whole_or_not_at_all(void **state)
 	assert_true(compiled(*state, api).contract->apis->traffic.cors->credentials);
 	api.members[FIELD] = "cors: {allowOrigins: ['https://b.example']}";
 	assert_false(compiled(*state, api).contract->apis->traffic.cors->credentials);
-	assert_int_equal(compiled(*state, api).stage_version, 2);
-	api.members[FIELD] = "cors: {allowOrigins: ['*']}";
-	api.members[OVERRIDE] = "errors: problem";
-	assert_int_equal(compiled(*state, api).stage_version, 4);
 }
 
 static void a_default_that_would_make_the_api_invalid_yields_alone(void **state)
@@ -287,16 +281,6 @@ static void a_default_that_would_make_the_api_invalid_yields_alone(void **state)
 	text_has(r.changes,
 		"validation: the default does not apply, because the API would be invalid: doc:6");
 	text_has(r.changes, "mcp: the default does not apply");
-}
-
-static void only_a_merge_that_old_images_get_wrong_needs_a_new_one(void **state)
-{
-	struct api api = { .members = { [ROOT] = "x-apim-validation: {requests: enforce}",
-				   [FIELD] = "validation: {requests: report}" } };
-
-	assert_int_equal(compiled(*state, api).stage_version, 2);
-	api.members[FIELD] = "validation: {responses: report}";
-	assert_int_equal(compiled(*state, api).stage_version, 4);
 }
 
 static void a_wildcard_that_is_weaker_than_its_sibling_warns(void **state)
@@ -355,7 +339,7 @@ static void a_removed_operation_is_hidden_unless_an_added_path_takes_it(void **s
 				.header = header_is_absent },
 			&v);
 		assert_string_equal(v.operation ? v.operation->id : given(v.detail), cases[i][2]);
-		assert_true(v.operation || (v.status == 404 && r.stage_version == 4));
+		assert_true(v.operation || v.status == 404);
 		core_free(core);
 	}
 }
@@ -407,7 +391,6 @@ int main(void)
 		WITH_ARENA(the_warning_has_the_line_and_ends_when_the_guard_is_named),
 		WITH_ARENA(a_default_for_cors_applies_whole_or_not_at_all),
 		WITH_ARENA(a_default_that_would_make_the_api_invalid_yields_alone),
-		WITH_ARENA(only_a_merge_that_old_images_get_wrong_needs_a_new_one),
 		WITH_ARENA(a_wildcard_that_is_weaker_than_its_sibling_warns),
 		WITH_ARENA(a_removed_operation_is_hidden_unless_an_added_path_takes_it),
 		WITH_ARENA(a_removed_operation_hides_all_segments_of_its_parameter),

@@ -291,12 +291,6 @@ static const char *extension_places(const struct setting_row *row)
 	return levels_allow_extension(row, EXTENSION_AT_OPERATION) ? "root, operation" : "root";
 }
 
-static const char *later_version(
-	struct arena *a, const struct setting_row *row, int version, const char *level)
-{
-	return version > row->since ? arena_printf(a, ", %d in a %s", version, level) : "";
-}
-
 static void defaults_table_write(struct arena *a, const struct json *spec, const struct json *homes)
 {
 	static const char path[] = "docs/reference/routes.md";
@@ -335,18 +329,15 @@ static void the_manual_has_each_setting(void **state)
 		page_tables_write(*state, pages[i], spec, homes);
 	defaults_table_write(*state, spec, homes);
 	str_add(&s,
-		"| Field | Extension | Extension's place | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|---|\n");
+		"| Field | Extension | Extension's place | API | Rule | Policy | Merge |\n|---|---|---|---|---|---|---|\n");
 	rows_foreach(row)
 	{
-		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
 		if (row->field)
-			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %s | %d%s%s |\n",
-				row->field, home_of(homes, spec, row->field), row->name,
-				extension_places(row), json_get(spec, row->field) ? "yes" : "",
+			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %s |\n", row->field,
+				home_of(homes, spec, row->field), row->name, extension_places(row),
+				json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
-				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
-				row->since, later_version(*state, row, row->in_rules_since, "rule"),
-				later_version(*state, row, row->in_policies_since, "policy"));
+				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge]);
 	}
 	golden_file(*state, path, s.ptr);
 }

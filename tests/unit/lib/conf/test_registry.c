@@ -205,9 +205,9 @@ static void every_api_has_a_repository_of_its_own(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct conf_registry r = { .type = REGISTRY_HTTPS, .repository = "reg:5000/gw" };
 
-	assert_string_equal(
-		conf_image(a, &r, (struct ref){ KIND_API, "shop", "store" }, "v1", HASH),
-		"reg:5000/gw/shop.store:v1-aaaaaaaabbbb");
+	assert_string_equal(conf_image(a, &r, (struct ref){ KIND_API, "shop", "store" }, "v1",
+				    conf_tag_hash(a, "dddddddd0", HASH)),
+		"reg:5000/gw/shop.store:v1-ddddddddaaaaaaaabbbb");
 }
 
 static void at_amazon_all_apis_share_one(void **state UNUSED)
@@ -217,15 +217,16 @@ static void at_amazon_all_apis_share_one(void **state UNUSED)
 	char name[200];
 	char *image;
 
-	assert_string_equal(
-		conf_image(a, &r, (struct ref){ KIND_API, "shop", "store" }, "v1", HASH),
-		"ecr/gw:shop.store-v1-aaaaaaaabbbb");
+	assert_string_equal(conf_image(a, &r, (struct ref){ KIND_API, "shop", "store" }, "v1",
+				    conf_tag_hash(a, "dddddddd0", HASH)),
+		"ecr/gw:shop.store-v1-ddddddddaaaaaaaabbbb");
 	/* A tag has room for 128 characters: what tells contents apart is kept. */
 	memset(name, 'x', sizeof(name));
 	name[sizeof(name) - 1] = '\0';
-	image = conf_image(a, &r, (struct ref){ KIND_API, "shop", name }, "v1", HASH);
+	image = conf_image(a, &r, (struct ref){ KIND_API, "shop", name }, "v1",
+		conf_tag_hash(a, "dddddddd0", HASH));
 	assert_int_equal(strlen(image), strlen("ecr/gw:") + 128);
-	assert_string_equal(image + strlen(image) - 14, "x-aaaaaaaabbbb");
+	assert_string_equal(conf_tag_hash_find(a, image), "ddddddddaaaaaaaabbbb");
 }
 
 static void an_image_is_of_the_api_that_it_is_named_after(void **state UNUSED)
@@ -240,15 +241,18 @@ static void an_image_is_of_the_api_that_it_is_named_after(void **state UNUSED)
 		"other.example/gw/shop.store:v1-aaaaaaaabbbb", "" };
 	char name[200];
 
-	assert_true(conf_image_is_of(a, &own, store, conf_image(a, &own, store, "v1", HASH)));
+	assert_true(conf_image_is_of(a, &own, store,
+		conf_image(a, &own, store, "v1", conf_tag_hash(a, "dddddddd0", HASH))));
 	for (size_t i = 0; i < ARRAY_LEN(others); i++)
 		assert_false(conf_image_is_of(a, &own, store, others[i]));
-	assert_true(conf_image_is_of(a, &ecr, store, conf_image(a, &ecr, store, "v1", HASH)));
+	assert_true(conf_image_is_of(a, &ecr, store,
+		conf_image(a, &ecr, store, "v1", conf_tag_hash(a, "dddddddd0", HASH))));
 	assert_false(conf_image_is_of(a, &ecr, store, "ecr/gw:other.store-v1-aaaaaaaabbbb"));
 	memset(name, 'x', sizeof(name));
 	name[sizeof(name) - 1] = '\0';
 	assert_true(conf_image_is_of(a, &ecr, (struct ref){ KIND_API, "shop", name },
-		conf_image(a, &ecr, (struct ref){ KIND_API, "shop", name }, "v1", HASH)));
+		conf_image(a, &ecr, (struct ref){ KIND_API, "shop", name }, "v1",
+			conf_tag_hash(a, "dddddddd0", HASH))));
 }
 
 static bool may_see(struct fixture *x, const char *repositories, const char *image)

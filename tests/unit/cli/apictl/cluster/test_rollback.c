@@ -202,27 +202,6 @@ static void a_dry_run_judges_routes_and_prefixes_as_the_operator_does(void **sta
 	}
 }
 
-static void a_dry_run_finds_an_image_that_predates_routes(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct json *history = json_array(a);
-
-	first_release(a, false);
-	release(REFUND, "{'routes':[{'path':'/docs/*','open':true}]}");
-	json_foreach (entry, served_status(s, "history")) {
-		struct json *copy = json_dup(a, entry);
-
-		json_set_int(a, copy, "stageVersion", 8);
-		json_add(history, copy);
-	}
-	served_put(s, "API", "store",
-		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
-	assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
-	assert_error("is not supported by the image");
-	assert_false(roll_back());
-	assert_error("is not supported by the image");
-}
-
 static void a_refused_second_step_keeps_the_first(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -647,7 +626,6 @@ int main(void)
 		cmocka_unit_test(a_rollback_opens_no_hidden_or_secured_operation),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
-		cmocka_unit_test(a_dry_run_finds_an_image_that_predates_routes),
 		cmocka_unit_test(a_refused_second_step_keeps_the_first),
 		cmocka_unit_test(a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image),
 		cmocka_unit_test(each_run_goes_further_back_and_the_first_undoes_a_refused_edit),
