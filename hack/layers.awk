@@ -37,6 +37,7 @@ BEGIN {
 	may["gateway/core"] = "lib/base lib/json lib/x509 gateway/schema"
 	may["gateway/schema"] = "lib/base lib/json"
 	may["gateway/usage"] = "gateway/core gateway/shared lib/base lib/json lib/api lib/msg lib/bus"
+	may["gateway/copy"] = "lib/json/json.h"
 	may["gateway/shared"] = "lib/base gateway/core"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/http/header.h"
 	may["gateway/nginx"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/shared gateway/hook/hook.h lib/base lib/json lib/x509"

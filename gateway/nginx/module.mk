@@ -12,7 +12,7 @@ GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 module_obj   := $(call obj,$(call src,gateway/nginx gateway/shared))
 launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c) gateway/shared/memory.c)
 
-gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
+gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-copy $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
 
 $(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_flags
 	@echo "  NGINX configure"
@@ -63,6 +63,13 @@ $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/l
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+
+# This program runs in images whose libraries are not trusted. Sanitizers cannot be linked statically.
+$B/obj/gateway/copy/main.o: private SANFLAGS :=
+$B/bin/gateway-copy: $B/obj/gateway/copy/main.o
+	@mkdir -p $(@D)
+	@echo "  LD   $@"
+	$(Q)$(CC) -static -Wl,-z,relro,-z,noexecstack $< -o $@
 
 # The build stage of images calls it by this name.
 $B/bin/build-gateway: $B/bin/gateway

@@ -34,11 +34,22 @@ test_each_program_finds_its_libraries() {
 			unpack "oci:$layout:$name" "$arch"
 			grep -x 'VERSION_ID="13"' "$TMP/root/etc/os-release"
 			for program in "$TMP"/root/usr/*bin/*; do
+				[[ $program != */gateway-copy ]] || continue
 				inside "$arch" -E LD_TRACE_LOADED_OBJECTS=1 -E LD_WARN=1 -E LD_BIND_NOW=1 "${program#"$TMP/root"}" >"$TMP/libraries" 2>&1
 				grep -q libc.so.6 "$TMP/libraries"
 				fails grep -E 'not found|undefined' "$TMP/libraries"
 			done
 		done
+	done
+}
+
+test_the_copier_runs_in_an_image_without_libraries() {
+	local arch
+	for arch in amd64 arm64; do
+		unpack "oci:$layout:gateway" "$arch"
+		rm -rf "${TMP:?}"/root/{lib,lib64,usr/lib}
+		inside "$arch" /usr/bin/gateway-copy /usr/bin/gateway-copy /tmp/copy
+		cmp "$TMP/root/usr/bin/gateway-copy" "$TMP/root/tmp/copy"
 	done
 }
 
