@@ -16,6 +16,7 @@
 #include "api-svc/pod/deny_lists.h"
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
+#include "api-svc/rollout/accepted_revision.h"
 #include "api-svc/rollout/member.h"
 #include "api-svc/rollout/move.h"
 #include "api-svc/rollout/policy_update.h"
@@ -146,7 +147,7 @@ static void list_in_portal(struct plan *p, const struct inputs *in, const struct
 static void compile(struct inputs *in, struct build *ret)
 {
 	if (inputs_are_valid(in))
-		build_compile(in, ret);
+		build_compile(in, revision_is_accepted(in), ret);
 	if (in->api.shared_gateway && ret->contract)
 		member_validate_build(in, ret);
 }

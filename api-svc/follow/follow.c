@@ -216,7 +216,9 @@ static const char *document_store(
 	if (!response_read(a, body, stored_bytes(p->world), &fetched, &err))
 		return arena_dup(a, err.msg);
 	const char *text = fetched.text;
-	const char *errors = definitions_try(in, text);
+	/* The stored document is no edit, and the API reports its errors. */
+	const char *errors =
+		str_eq(fetched.sha256, fetched.stored_sha256) ? NULL : definitions_try(in, text);
 	struct span bytes = span_of(text);
 	const bool is_packed = bytes.n > MAX_PLAIN;
 	struct json *annotations = json_object(a);

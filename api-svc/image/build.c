@@ -190,17 +190,49 @@ static struct toolkit_inputs inputs_fit_stage(struct inputs *in)
 	if (in->api_policies.n == 0 || strlen(stage_text(scratch, &inputs)) <= STAGE_MAX_PACKED)
 		return inputs;
 	inputs.fields = in->api.settings;
+	inputs.is_accepted_revision = true; /* as in the first scan */
 	toolkit_scan(in->arena, &inputs, &in->scan);
 	return build_inputs(in);
 }
 
-void build_compile(struct inputs *in, struct build *ret)
+static void errors_report(struct inputs *in, const struct toolkit_diagnostics *diagnostics)
 {
-	const struct toolkit_inputs inputs = inputs_fit_stage(in);
+	inputs_problem(in, PROBLEM_INVALID, diagnostics_reason(diagnostics), "%s",
+		diagnostics_errors(in->arena, diagnostics));
+}
+
+static bool scan_refuses_edits(const struct toolkit_scan *scan)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
+		if (d->refuses_edits)
+			return true;
+	return false;
+}
+
+/* The first scan precedes the reads that tell an edit from an accepted revision, so it only warns
+ * of errors that refuse edits. This repeats it for an edit, and returns false if there are any. */
+static bool edit_check(struct inputs *in)
+{
+	struct toolkit_inputs inputs = build_inputs(in);
+	struct toolkit_scan scan;
+
+	if (!scan_refuses_edits(&in->scan))
+		return true;
+	inputs.fields = in->api.settings;
+	toolkit_scan(in->arena, &inputs, &scan);
+	if (scan.diagnostics.errors > 0)
+		errors_report(in, &scan.diagnostics);
+	return scan.diagnostics.errors == 0;
+}
+
+void build_compile(struct inputs *in, bool is_accepted_revision, struct build *ret)
+{
+	struct toolkit_inputs inputs = inputs_fit_stage(in);
 	const struct conf_registry *r = &in->conf.registry;
 	const struct contract *c;
 
-	if (!bundle_make(in, &inputs, ret))
+	inputs.is_accepted_revision = is_accepted_revision;
+	if ((!is_accepted_revision && !edit_check(in)) || !bundle_make(in, &inputs, ret))
 		return;
 	ret->recipe = recipe_make(in, ret->documents_sha256);
 	ret->input_hash = input_hash(in->arena, ret);
@@ -214,8 +246,7 @@ void build_compile(struct inputs *in, struct build *ret)
 		return;
 	c = toolkit_compile(in->arena, &inputs, &ret->diagnostics);
 	if (!c) {
-		inputs_problem(in, PROBLEM_INVALID, diagnostics_reason(&ret->diagnostics), "%s",
-			diagnostics_errors(in->arena, &ret->diagnostics));
+		errors_report(in, &ret->diagnostics);
 		return;
 	}
 	ret->is_compiled = true;

@@ -36,8 +36,9 @@ struct build {
 /* What the compiler gets. */
 struct toolkit_inputs build_inputs(const struct inputs *in);
 
-/* Reports what is wrong as problems of the inputs. */
-void build_compile(struct inputs *in, struct build *ret);
+/* Reports what is wrong as problems of the inputs. For is_accepted_revision, see struct
+ * toolkit_inputs. */
+void build_compile(struct inputs *in, bool is_accepted_revision, struct build *ret);
 
 /* Returns whether the image of spec.image or spec.rollbackTo is known to have the compiled bundle.
  */

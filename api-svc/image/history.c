@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/rollback_rules.h"
 #include "api-svc/inputs/scope_names.h"
 #include "compiler/diff/restored.h"
 #include "lib/base/arena.h"
@@ -87,6 +88,17 @@ static const char *sources_hash(const struct inputs *in)
 					       json_get(map, "binaryData"))));
 	}
 	return arena_dupn(in->arena, json_sha256(in->arena, hashes), HASH_DIGITS);
+}
+
+bool history_is_switching(const struct inputs *in)
+{
+	const struct json *root = in->world->root;
+	const struct json *newest = json_first(json_path(root, "status", "history", NULL));
+
+	if (in->rollback.entry)
+		return !rollback_has_begun(in);
+	return status_condition(root, COND_ROLLED_BACK) &&
+	       str_eq(json_get_str(newest, "sourcesHash"), sources_hash(in));
 }
 
 /* Describes how to end the rollback, as words that follow "until you". */

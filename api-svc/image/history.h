@@ -14,6 +14,9 @@ struct plan;
 void history_read(struct inputs *in);
 void history_need(const struct inputs *in, struct needs *n);
 
+/* Returns whether a rollback begins, or ends with a return to the newest image's documents. */
+bool history_is_switching(const struct inputs *in);
+
 /* Returns the warnings about what a rollback brings back, or NULL if there are none. They end the
  * message of RolledBack. */
 const char *history_warnings(const struct inputs *in);

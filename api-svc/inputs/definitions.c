@@ -202,7 +202,9 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 		.settings = { .jwt_header = in->conf.jwt_header,
 			.validate_requests = in->conf.validate_requests,
 			.validate_responses = in->conf.validate_responses },
-		.fields = json_dup(a, in->api.settings) };
+		.fields = json_dup(a, in->api.settings),
+		/* build_compile judges the API's own documents as an edit, if they are one. */
+		.is_accepted_revision = scan == toolkit_scan };
 
 	scan(a, &inputs, &ret->scan);
 	rollback_rules_excuse(a, in, &inputs, &ret->scan);

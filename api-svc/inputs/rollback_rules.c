@@ -79,7 +79,7 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 }
 
 /* Once the earlier image runs, removing a rule is an ordinary edit. */
-static bool rollback_has_begun(const struct inputs *in)
+bool rollback_has_begun(const struct inputs *in)
 {
 	const struct json *running = json_path(in->world->root, "status", "image", NULL);
 

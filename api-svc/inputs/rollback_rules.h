@@ -4,12 +4,17 @@
 #ifndef API_SVC_INPUTS_ROLLBACK_RULES_H
 #define API_SVC_INPUTS_ROLLBACK_RULES_H
 
+#include <stdbool.h>
+
 struct arena;
 struct inputs;
 struct json;
 struct needs;
 struct toolkit_inputs;
 struct toolkit_scan;
+
+/* Returns whether status.image is the image of the rollback. */
+bool rollback_has_begun(const struct inputs *in);
 
 /* Requests the saved documents of the newest image, if the API is rolled back. */
 void rollback_rules_need(const struct inputs *in, struct needs *n);

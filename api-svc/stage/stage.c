@@ -218,6 +218,12 @@ bool stage_secret_is_live(const struct inputs *in, const char *name)
 	return str_eq(name, stage_live_secret(in)) || gateways_find_by_secret(in, name);
 }
 
+struct stage stage_of_template(const struct inputs *in)
+{
+	return (struct stage){ .text = meta_annotation(live_template(in), ANNOTATION_STAGE),
+		.documents_sha256 = meta_annotation(live_template(in), ANNOTATION_DOCUMENTS) };
+}
+
 const char *stage_of_deployment(const struct inputs *in)
 {
 	const char *name = in->gateways.routed
@@ -225,7 +231,7 @@ const char *stage_of_deployment(const struct inputs *in)
 				   : stage_live_secret(in);
 
 	return name ? stage_of_secret(in, world_get(in->world, KIND_SECRET, in->ns, name)).text
-		    : meta_annotation(live_template(in), ANNOTATION_STAGE);
+		    : stage_of_template(in).text;
 }
 
 void stage_record(struct plan *p, const char *rolled_out)

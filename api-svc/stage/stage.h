@@ -80,6 +80,9 @@ const char *stage_live_secret(const struct inputs *in);
  * a SharedGateway. */
 bool stage_secret_is_live(const struct inputs *in, const char *name);
 
+/* Returns the stage in the live pod template. text is NULL if the pods mount a Secret instead. */
+struct stage stage_of_template(const struct inputs *in);
+
 /* Returns the newest stage of the gateway that the API's Service selects, or NULL if there is none.
  */
 const char *stage_of_deployment(const struct inputs *in);

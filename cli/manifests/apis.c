@@ -379,7 +379,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	/* Compile the API to find further errors. The warnings of this step are dropped, because
 	 * they depend on objects that may exist only in the real cluster. */
 	if (is_valid && set->notes && !has_image)
-		build_compile(&k.in, &build);
+		build_compile(&k.in, false, &build);
 	diagnostics_add(&k.r, &build.diagnostics, false);
 	findings_check(&k);
 	name_check(&k, c);
