@@ -21,6 +21,7 @@
 #include "api-svc/rollout/move.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/rollout/runtime_update.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/shared_gateway.h"
 #include "api-svc/stage/release.h"
@@ -191,6 +192,7 @@ static struct build reconcile_api(struct plan *p, struct inputs *in)
 	else if (in->conf.deploy && inputs_are_valid(in) &&
 		 plan_check_get(p, COND_BUILT)->state == CHECK_PROGRESSING)
 		rollout_prepare(p, in);
+	runtime_update_apply(p, in);
 	policy_update_apply(p, in);
 	request_follow(p, in);
 	gateway_add_checks(p, in, &build, staged);

@@ -4,6 +4,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/rollout/runtime_update.h"
 #include "api-svc/shared/access.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
@@ -49,6 +50,7 @@ void shared_gateway_reconcile(struct plan *p, const struct inputs *in)
 		aspects_fill(in, &pod);
 		shared_pods_apply(p, in, &pod);
 	}
+	runtime_update_apply(p, in);
 	aspects_check(p, in);
 	if (!rollout_is_starting(p))
 		plan_check(p, shared_pods_check(in));

@@ -148,12 +148,6 @@ static bool stage_text_make(
 	return false;
 }
 
-bool build_has_tag_of_image(const struct inputs *in, const struct build *b)
-{
-	return str_eq(conf_tag_hash_find(in->arena, in->api.image),
-		conf_tag_hash(in->arena, b->documents_sha256, b->input_hash));
-}
-
 /* Returns whether the tag of spec.image shows that it was built from other documents. A tag without
  * a hash shows nothing, so the gateway's launcher has to compare the documents. */
 static bool image_has_other_documents(const struct inputs *in, const struct build *b)
@@ -163,7 +157,16 @@ static bool image_has_other_documents(const struct inputs *in, const struct buil
 	return hash && strncmp(hash, b->documents_sha256, TAG_DOCUMENTS_DIGITS) != 0;
 }
 
-/* An upgrade of the operator changes the input hash, so a member also records its bundle's hash. */
+/* The history does not save hooks, so a rollback's bundle may differ from the compiled one. A
+ * member loads the compiled one, and is refused in that case. */
+const char *build_image_documents(const struct inputs *in, const struct build *b)
+{
+	if (in->rollback.entry && !in->api.shared_gateway)
+		return json_get_str(in->rollback.entry, "documentsHash");
+	return b->documents_sha256;
+}
+
+/* An upgrade of the operator changes the input hash, but not the bundle's hash. */
 bool build_reproduces_image(const struct inputs *in, const struct build *b)
 {
 	const struct json *running = json_path(in->world->root, "status", "image", NULL);

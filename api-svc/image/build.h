@@ -40,12 +40,13 @@ struct toolkit_inputs build_inputs(const struct inputs *in);
  * toolkit_inputs. */
 void build_compile(struct inputs *in, bool is_accepted_revision, struct build *ret);
 
+/* Returns the hash that the image's bundle must have. It is NULL in a rollback to an entry that
+ * does not record it, whose digest then identifies the bundle. */
+const char *build_image_documents(const struct inputs *in, const struct build *b);
+
 /* Returns whether the image of spec.image or spec.rollbackTo is known to have the compiled bundle.
  */
 bool build_reproduces_image(const struct inputs *in, const struct build *b);
-
-/* Returns whether the tag of spec.image is the one that this operator gives the compiled bundle. */
-bool build_has_tag_of_image(const struct inputs *in, const struct build *b);
 
 /* Returns the version of the first document, or NULL if there is no document. */
 const char *build_version(const struct inputs *in);

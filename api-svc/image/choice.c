@@ -1,6 +1,7 @@
 #include "api-svc/image/choice.h"
 
 #include "api-svc/image/build.h"
+#include "api-svc/image/pinned.h"
 #include "api-svc/image/recipe.h"
 #include "api-svc/image/request.h"
 #include "api-svc/image/unpulled.h"
@@ -88,21 +89,13 @@ struct check image_choose(
 	return built;
 }
 
-/* Returns the runtime image from which the image was built, or NULL if that is not known. The input
- * hash covers the runtime image's name. */
-static const char *image_runtime(
-	const struct inputs *in, const struct build *b, const struct image *image)
+/* Returns whether the image is known to have the expected bundle. Only the pods' launcher can tell
+ * that of spec.image, and a member is invalid otherwise. */
+static bool documents_are_verified(
+	const struct plan *p, const struct inputs *in, const struct build *b)
 {
-	const struct json *running = json_path(in->world->root, "status", "image", NULL);
-
-	if (in->api.image ? build_has_tag_of_image(in, b)
-			  : str_eq(image->input_hash, b->input_hash))
-		return in->conf.runtime_image;
-	if (in->rollback.entry)
-		return json_get_str(in->rollback.entry, "runtimeImage");
-	return str_eq(json_get_str(running, "ref"), image->ref)
-		       ? json_get_str(running, "runtimeImage")
-		       : NULL;
+	return !in->api.image || in->rollback.entry || build_reproduces_image(in, b) ||
+	       plan_check_get(p, COND_PROGRAMMED)->state == CHECK_OK;
 }
 
 void image_record(
@@ -110,11 +103,14 @@ void image_record(
 {
 	struct json *status =
 		json_dup(p->arena, json_path(p->world->root, "status", "image", NULL));
+	/* The Deployment of an invalid API gets a new runtime, too. */
+	const char *runtime = image->ref ? in->conf.runtime_image : runtime_of_deployment(in);
 
 	if (image->ref)
-		status = json_prune(json_format(p->arena,
-			"{'ref':%s,'digest':%s,'inputHash':%s,'runtimeImage':%s}", image->ref,
-			image->digest, image->input_hash, image_runtime(in, b, image)));
+		status = json_prune(json_format(p->arena, "{'ref':%s,'digest':%s,'inputHash':%s}",
+			image->ref, image->digest, image->input_hash));
+	if (status && runtime)
+		json_set_str(p->arena, status, "runtimeImage", runtime);
 	if (image->ref && (image->digest || b->is_compiled)) {
 		json_set_str(p->arena, status, "title", in->scan.documents[0].title);
 		json_set_str(p->arena, status, "version", build_version(in));
@@ -125,7 +121,7 @@ void image_record(
 	/* A portal of 0.9.0 reads this number while it is being upgraded. */
 	if (image->ref)
 		json_set_int(p->arena, status, "stageVersion", STAGE_VERSION);
-	if (image->ref && in->api.shared_gateway)
-		json_set_str(p->arena, status, "documentsHash", b->documents_sha256);
+	if (image->ref && documents_are_verified(p, in, b))
+		json_set_str(p->arena, status, "documentsHash", build_image_documents(in, b));
 	json_set(p->arena, p->status, "image", status);
 }

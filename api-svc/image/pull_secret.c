@@ -108,7 +108,7 @@ static bool runtime_is_in_build_registry(const struct inputs *in)
 {
 	const struct conf_registry *r = &in->conf.registry;
 
-	if (r->type == REGISTRY_NONE || !r->repository)
+	if (r->type == REGISTRY_NONE || !r->repository || !in->conf.runtime_image)
 		return false;
 	const char *built = conf_image(in->arena, r, in->world->root_ref, "", "");
 
@@ -116,24 +116,31 @@ static bool runtime_is_in_build_registry(const struct inputs *in)
 		in->conf.runtime_image, arena_dupn(in->arena, built, strcspn(built, "/") + 1));
 }
 
-static bool image_gets_copy(const struct inputs *in, const struct image *image)
-{
-	if (in->world->root_ref.kind == KIND_SHARED_GATEWAY)
-		return runtime_is_in_build_registry(in);
-	/* Only spec.image has no digest here, and it never gets the push password. */
-	return image->digest || (in->conf.build_namespace && !in->no_credentials);
-}
-
-struct vec pull_secret_names(const struct inputs *in, const struct image *image)
+/* Returns the names of the configured Secrets, after that of the copy if it may be used. */
+static struct vec names_list(const struct inputs *in, bool may_use_copy)
 {
 	const enum copy_action action = copy_action_choose(in);
 	const bool will_exist = action == COPY_WRITE || (action == COPY_KEEP && copy_get(in));
 	struct vec names = { 0 };
 
-	if (will_exist && image_gets_copy(in, image))
+	if (will_exist && may_use_copy)
 		vec_add(in->arena, &names, arena_dup(in->arena, COPY));
 	vec_foreach (char *, name, &in->conf.registry.pull_secrets)
 		if (!vec_has_str(&names, name))
 			vec_add(in->arena, &names, name);
 	return names;
+}
+
+struct vec pull_secret_names(const struct inputs *in, const struct image *image)
+{
+	/* Only spec.image has no digest here, and it never gets the push password. */
+	return names_list(in, image->digest || (in->conf.build_namespace && !in->no_credentials));
+}
+
+/* A pod's Secrets apply to all its images. Beside an API's image, the runtime therefore adds the
+ * copy only if that cannot have the push password. */
+struct vec pull_secret_names_of_runtime(const struct inputs *in)
+{
+	return names_list(in, runtime_is_in_build_registry(in) &&
+				      (in->is_shared_gateway || in->conf.build_namespace));
 }

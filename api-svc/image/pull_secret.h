@@ -24,4 +24,7 @@ void pull_secret_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 /* Returns the names (const char *) of the imagePullSecrets of a pod that runs this image. */
 struct vec pull_secret_names(const struct inputs *in, const struct image *image);
 
+/* Returns the same for the operator's runtime image. */
+struct vec pull_secret_names_of_runtime(const struct inputs *in);
+
 #endif

@@ -1,5 +1,6 @@
 #include "api-svc/image/unpulled.h"
 
+#include "api-svc/image/pinned.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "lib/api/build.h"
@@ -15,9 +16,24 @@ void unpulled_need(const struct inputs *in, struct needs *n)
 	deployment_need_missing_pods(in->world, n);
 }
 
-static const char *pull_failure(const struct inputs *in)
+static const char *gateway_pull_failure(const struct inputs *in)
 {
 	return deployment_pull_failure(in->world, names_gateway_container(in->arena, in->name));
+}
+
+/* Explains why a pod cannot pull the API's image, or returns NULL. */
+static const char *pull_failure(const struct inputs *in)
+{
+	if (pinned_image(in))
+		return deployment_pull_failure(in->world, PINNED_CONTAINER);
+	return in->is_shared_gateway ? NULL : gateway_pull_failure(in);
+}
+
+static const char *runtime_pull_failure(const struct inputs *in)
+{
+	const char *failure = deployment_pull_failure(in->world, PINNED_COPIER);
+
+	return failure ? failure : gateway_pull_failure(in);
 }
 
 static const char *running_image_get(const struct inputs *in, const char *member)
@@ -50,7 +66,7 @@ bool unpulled_can_be_rebuilt(const struct inputs *in)
 
 static const char *remedy_text(const struct inputs *in)
 {
-	if (in->world->root_ref.kind == KIND_SHARED_GATEWAY)
+	if (!pull_failure(in))
 		return "push the operator's images again";
 	if (unpulled_can_be_rebuilt(in))
 		return "the operator builds it again";
@@ -61,7 +77,7 @@ static const char *remedy_text(const struct inputs *in)
 
 struct check unpulled_check(const struct inputs *in)
 {
-	const char *failure = pull_failure(in);
+	const char *failure = pull_failure(in) ? pull_failure(in) : runtime_pull_failure(in);
 	struct check c = CHECK_NONE;
 
 	if (!deployment_is_short(world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name)))

@@ -6,10 +6,18 @@
 
 struct arena;
 struct json;
+struct vec;
 
 #define POD_STAGE_VOLUME "stage"
 #define POD_MEMBERS_VOLUME "members"
 #define POD_CREDENTIALS_VOLUME "credentials"
+
+/* Identifies the template of a SharedGateway's pods. */
+#define POD_VARIABLE_ROLLOUT "GATEWAY_ROLLOUT"
+
+enum {
+	POD_ROLLOUT_DIGITS = 16,
+};
 
 struct pod {
 	struct arena *arena;
@@ -39,6 +47,13 @@ void pod_mount(struct pod *pod, struct json *volume, const char *path, const cha
 /* Mounts a Secret at /etc/gateway/<name>. */
 void pod_mount_secret(struct pod *pod, const char *name, const char *secret, bool optional);
 
+/* Returns an emptyDir volume, and tells the cluster autoscaler that it does not prevent an
+ * eviction. */
+struct json *pod_scratch_volume(struct pod *pod, const char *name);
+
+/* Adds the names (const char *) that imagePullSecrets does not have yet. */
+void pod_add_pull_secrets(struct pod *pod, const struct vec *names);
+
 /* Returns a hash of everything that has been added so far. */
 const char *pod_sha256(const struct pod *pod);
 
@@ -46,6 +61,10 @@ const char *pod_sha256(const struct pod *pod);
 struct json *pod_template(struct pod *pod);
 
 /* ---- a live pod or pod template ---- */
+
+/* Fills a builder with a copy of a template. Returns false if that has no container `gateway`. */
+bool pod_of_template(
+	struct arena *a, const struct json *template, const char *gateway, struct pod *ret);
 
 /* Returns the element of spec.<list> with that name, or NULL. */
 const struct json *pod_member(const struct json *pod, const char *list, const char *name);

@@ -11,10 +11,6 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* Lists the URLs of the TargetEndpoints that a Deployment calls, separated by spaces. A Deployment
- * of an earlier release lacks this annotation. */
-#define ANNOTATION_BACKENDS "apim.wso2.com/backends"
-
 void backends_annotate(const struct inputs *in, struct json *deployment)
 {
 	struct json *metadata = json_sub(in->arena, deployment, "metadata");

@@ -13,6 +13,10 @@
 struct inputs;
 struct json;
 
+/* Lists the URLs of the TargetEndpoints that a Deployment calls, separated by spaces. A Deployment
+ * of an earlier release lacks this annotation. */
+#define ANNOTATION_BACKENDS "apim.wso2.com/backends"
+
 /* Writes the URLs on the Deployment to be applied. */
 void backends_annotate(const struct inputs *in, struct json *deployment);
 

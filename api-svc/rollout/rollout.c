@@ -1,10 +1,9 @@
 #include "api-svc/rollout/rollout.h"
 
-#include <sysexits.h>
-
 #include "api-svc/expose/expose.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/image/build.h"
+#include "api-svc/image/pinned.h"
 #include "api-svc/image/pull_secret.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
@@ -85,20 +84,17 @@ static const char *image_by_digest(struct arena *a, const struct image *image)
 	return arena_printf(a, "%.*s@%s", (int)(colon - image->ref), image->ref, image->digest);
 }
 
-void rollout_set_image(
-	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
+static void image_fill(const struct inputs *in, const struct image *image, struct pod *pod)
 {
-	const struct vec names = pull_secret_names(in, image);
-	struct json *secrets = json_array(p->arena);
+	const struct vec secrets = pull_secret_names(in, image);
+	struct arena *a = in->arena;
 
-	vec_foreach (const char *, name, &names)
-		json_add(secrets, json_format(p->arena, "{'name':%s}", name));
-	json_set(p->arena, pod->spec, "imagePullSecrets", names.n > 0 ? secrets : NULL);
-	json_set_str(p->arena, pod->gateway, "image",
-		conf_image_on_nodes(
-			p->arena, &in->conf.registry, image_by_digest(p->arena, image)));
-	json_set_str(p->arena, pod->gateway, "imagePullPolicy",
-		image->digest ? "IfNotPresent" : "Always");
+	pod_add_pull_secrets(pod, &secrets);
+	json_set_str(a, pod->gateway, "image",
+		conf_image_on_nodes(a, &in->conf.registry, image_by_digest(a, image)));
+	json_set_str(a, pod->gateway, "imagePullPolicy", image->digest ? "IfNotPresent" : "Always");
+	if (in->api.image || in->rollback.entry)
+		pinned_fill(in, pod);
 }
 
 static const char *spec_hash(struct arena *a, const struct json *deployment)
@@ -130,6 +126,16 @@ static bool pods_serve(const struct plan *p, struct check staged)
 	return !rollout_is_starting(p) && deployment_is_complete(p) && !staged.type;
 }
 
+void rollout_apply_deployment(struct plan *p, const struct inputs *in, struct json *deployment)
+{
+	struct arena *a = p->arena;
+	struct json *annotations = json_sub(a, json_sub(a, deployment, "metadata"), "annotations");
+
+	json_set_str(a, annotations, ANNOTATION_SPEC, spec_hash(a, deployment));
+	json_set_str(a, annotations, ANNOTATION_RUNTIME, in->conf.runtime_image);
+	plan_apply(p, deployment, 0);
+}
+
 bool rollout_apply_workload(
 	struct plan *p, const struct inputs *in, struct pod *pod, struct check staged)
 {
@@ -139,10 +145,7 @@ bool rollout_apply_workload(
 
 	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
 	backends_annotate(in, deployment);
-	json_set_str(p->arena,
-		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
-		ANNOTATION_SPEC, spec_hash(p->arena, deployment));
-	plan_apply(p, deployment, 0);
+	rollout_apply_deployment(p, in, deployment);
 	if (!rollout_is_starting(p))
 		plan_check(p, drift_check(in, live(p, KIND_DEPLOYMENT), deployment));
 	deployment_retry_refused_pods(p, in->api.replicas);
@@ -162,7 +165,7 @@ struct check rollout_apply(struct plan *p, const struct inputs *in, const struct
 	plan_check(p, wait);
 	if (wait.type)
 		return CHECK_NONE;
-	rollout_set_image(p, in, image, pod);
+	image_fill(in, image, pod);
 	secret = stage_name_secret(in, pod);
 	staged = secret ? policy_update_overtake(p, in, secret, stage) : CHECK_NONE;
 	if (secret && !staged.type)
@@ -216,15 +219,6 @@ bool rollout_is_starting(const struct plan *p)
 	return want && !str_eq(want, meta_annotation(live(p, KIND_DEPLOYMENT), ANNOTATION_SPEC));
 }
 
-/* The launcher exits with this code for nothing else, and no retry helps. */
-static bool image_has_other_documents(const struct inputs *in)
-{
-	const struct failure f = deployment_failure(in->world);
-
-	return f.exit_code == EX_CONFIG &&
-	       str_eq(f.container, names_gateway_container(in->arena, in->name));
-}
-
 /* Returns the stored refusal of a Service or route that this plan leaves out for the sake of the
  * build, or CHECK_NONE. Keeping it lets its grace period run from the first refusal. */
 static struct check postponed_refusal_check(const struct plan *p, const struct inputs *in)
@@ -266,11 +260,10 @@ static struct check programmed_check(const struct plan *p, const struct inputs *
 		str_eq(child_state(a, KIND_DEPLOYMENT, d), REASON_SCALED_TO_ZERO))
 		return check_ok(
 			a, COND_PROGRAMMED, REASON_APPLIED, "spec.replicas is 0: no gateway runs");
-	if (!is_changing && wanted(p) && in->api.image && image_has_other_documents(in))
-		return check_failed(a, COND_PROGRAMMED, REASON_IMAGE_MISMATCH, PATIENCE_NONE,
-			"spec.image %s has other documents or hooks than the API, so it does not start; apply the "
-			"documents that it was built from, or change spec.image",
-			in->api.image);
+	const struct check pinned = is_changing ? CHECK_NONE : pinned_check(in);
+
+	if (pinned.type)
+		return pinned;
 	return deployment_check(p->world, is_changing, &messages);
 }
 

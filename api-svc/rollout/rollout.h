@@ -8,6 +8,7 @@
 
 struct image;
 struct inputs;
+struct json;
 struct needs;
 struct plan;
 struct pod;
@@ -21,12 +22,13 @@ void rollout_need(const struct inputs *in, struct needs *n);
 struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
 	const struct stage *stage, struct pod *pod);
 
-/* The two steps of rollout_apply that a SharedGateway needs, too. The second applies Deployment,
- * Service and HPA, and returns whether the Service selects these pods. */
-void rollout_set_image(
-	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
+/* The step of rollout_apply that a SharedGateway needs, too. It applies Deployment, Service and
+ * HPA, and returns whether the Service selects these pods. */
 bool rollout_apply_workload(
 	struct plan *p, const struct inputs *in, struct pod *pod, struct check staged);
+
+/* Applies a Deployment whose pods have the current runtime. */
+void rollout_apply_deployment(struct plan *p, const struct inputs *in, struct json *deployment);
 
 /* While the image of an API's first gateway is built: applies Service and routes, so that load
  * balancers and proxies get ready meanwhile. If Kubernetes refuses them, they wait for the image.

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "api-svc/image/build.h"
+#include "api-svc/image/pinned.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
@@ -25,11 +25,9 @@
 
 #define MEMBERS_FOLDER "/etc/gateway/members"
 #define VARIABLE_MEMBERS "GATEWAY_MEMBERS_DIR"
-#define VARIABLE_ROLLOUT "GATEWAY_ROLLOUT"
 #define FILE_SETTLED "settled"
 
 enum {
-	ID_DIGITS = 16,
 	STARTUP_TRIES = 300, /* a pod compiles all members before it passes this probe */
 };
 
@@ -40,7 +38,7 @@ void shared_pods_read(struct inputs *in)
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%.100s configures a backend; set it in the API that calls this backend",
 				e->name);
-		if (str_eq(e->name, VARIABLE_MEMBERS) || str_eq(e->name, VARIABLE_ROLLOUT))
+		if (str_eq(e->name, VARIABLE_MEMBERS) || str_eq(e->name, POD_VARIABLE_ROLLOUT))
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%s is set by the operator; remove it", e->name);
 	}
@@ -89,16 +87,13 @@ void shared_pods_apply(struct plan *p, const struct inputs *in, struct pod *pod)
 	pod_add_variable(pod, "API_NAMESPACE", in->ns);
 	listeners_fill(in, pod);
 	packs_mount(in, pod);
-	rollout_set_image(p, in, &(struct image){ .ref = in->conf.runtime_image }, pod);
-	/* A pod must start without the registry, unless the image's tag is meant to move. */
-	if (!str_ends(in->conf.runtime_image, ":latest"))
-		json_set_str(a, pod->gateway, "imagePullPolicy", "IfNotPresent");
+	runtime_fill(in, pod);
 	json_set_int(
 		a, json_sub(a, pod->gateway, "startupProbe"), "failureThreshold", STARTUP_TRIES);
 	const char *id =
 		json_sha256(a, json_format(a, "[%s,%j]", pod_sha256(pod), in->conf.gateway_pod));
 
-	pod_add_variable(pod, VARIABLE_ROLLOUT, arena_dupn(a, id, ID_DIGITS));
+	pod_add_variable(pod, POD_VARIABLE_ROLLOUT, arena_dupn(a, id, POD_ROLLOUT_DIGITS));
 	rollout_apply_workload(p, in, pod, CHECK_NONE);
 }
 
@@ -109,9 +104,10 @@ static const char *template_line(const struct inputs *in, const struct json *dep
 		"containers", names_gateway_container(in->arena, in->name));
 
 	json_foreach (e, json_get(gateway, "env"))
-		if (str_eq(json_get_str(e, "name"), VARIABLE_ROLLOUT) && json_get_str(e, "value"))
+		if (str_eq(json_get_str(e, "name"), POD_VARIABLE_ROLLOUT) &&
+			json_get_str(e, "value"))
 			return arena_printf(
-				in->arena, "%.*s\n", ID_DIGITS, json_get_str(e, "value"));
+				in->arena, "%.*s\n", POD_ROLLOUT_DIGITS, json_get_str(e, "value"));
 	return "";
 }
 

@@ -45,13 +45,11 @@ static const char *stage_revision(
 	return arena_dupn(a, sha256_hex(a, text, strlen(text)), STAGE_REVISION_DIGITS);
 }
 
-/* Builds the stage. For a rollback it has no documents hash for the gateway to verify, because that
- * hash includes the hook scripts, which the history does not save. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return (struct stage){ .text = b->stage,
 		.revision = stage_revision(in, b, image),
-		.documents_sha256 = in->rollback.entry ? NULL : b->documents_sha256,
+		.documents_sha256 = build_image_documents(in, b),
 		.is_policy_update = false };
 }
 

@@ -110,10 +110,8 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 	if (routes_allow_http(in))
 		json_add(ret->ports, container_port(a, "http", c->http_port));
 	json_add(ret->ports, container_port(a, "metrics", GATEWAY_METRICS_PORT));
-	ret->volumes = json_format(a, "[{'name':'run','emptyDir':{}}]");
+	ret->volumes = json_format(a, "[%j]", pod_scratch_volume(ret, "run"));
 	ret->mounts = json_format(a, "[{'name':'run','mountPath':'/tmp'}]");
-	json_set_str(a, ret->annotations,
-		"cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes", "run");
 }
 
 struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas)

@@ -620,7 +620,7 @@ spec:
                   items: {type: string}
                 image:
                   type: string
-                  description: An existing gateway image to run. Nothing is built, so updateTimeStamp and override are ignored.
+                  description: An existing image whose documents and hooks the gateway serves. Nothing is built, so updateTimeStamp and override are ignored.
                 imageStageVersion:
                   type: integer
                   minimum: 1
@@ -1106,8 +1106,8 @@ spec:
                     title: {type: string, description: The info.title of the image's first document.}
                     version: {type: string, description: The info.version of the image's first document.}
                     builtBy: {type: string, description: The operator release that built the image.}
-                    runtimeImage: {type: string, description: "The base image, which contains nginx and the gateway. It is absent if it is not known."}
-                    documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. Only a member of a SharedGateway records it.}
+                    runtimeImage: {type: string, description: "The image with nginx and the gateway that the operator last rolled out with these documents."}
+                    documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. A gateway refuses to start with others.}
                     stageVersion: {type: integer, description: Deprecated. It is always 10.}
                 revision:
                   type: string

@@ -91,6 +91,7 @@
 #define REASON_SHARED_KEY_PENDING "SharedKeyPending"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"
+#define REASON_IMAGE_WITHOUT_DOCUMENTS "ImageWithoutDocuments"
 #define REASON_CONTAINER_FAILED "ContainerFailed"
 #define REASON_SCALED_TO_ZERO "ScaledToZero"
 #define REASON_WEBHOOK_UNAVAILABLE "WebhookUnavailable"

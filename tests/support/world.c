@@ -36,7 +36,7 @@ struct test_world *test_world_new(struct arena *a)
 
 	t->world = (struct world){ .arena = a,
 		.system_ns = "wso2-system",
-		.env = json_object(a),
+		.env = json_format(a, "{'RUNTIME_IMAGE':'g:1'}"),
 		.traceparent = "00-0123456789abcdef0123456789abcdef-0123456789abcdef-01",
 		.now_s = 1795435200,
 		.attempt = 1 };

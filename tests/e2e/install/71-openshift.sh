@@ -33,3 +33,6 @@ set_key clusterAssignsUserIds true
 within 180 "with it the API is built and ready" ready store
 within 30 "and answers" request 200 store /store/1.0.0/products
 same "as the user that the cluster has assigned" 1000650000 "$(k get pods -l app=store -o jsonpath='{.items[0].spec.securityContext.runAsUser}')"
+edit store "{\"rollbackTo\": \"$(digest store)\"}"
+within 120 "the init containers of a pinned image are admitted, too" ready store
+now "and have copied the documents" prints Completed k get pods -l app=store -o jsonpath='{..initContainerStatuses[1].state.terminated.reason}'

@@ -49,7 +49,7 @@ state() {
 		elif .kind == "SharedGateway" then "serves \(.status.members[]? | [.name, .basePaths])"
 		elif .metadata.namespace // "wso2" | startswith("wso2") then empty
 		elif .kind == "Ingress" then "routes \([.spec.rules[].http.paths[].path])"
-		elif .kind == "Deployment" then "runs \(.spec.template.spec.containers[0].image)"
+		elif .kind == "Deployment" then "runs \(.spec.template.spec | (.initContainers[1] // .containers[0]).image)"
 		elif .kind == "Secret" then "has the key of \([.data[]? | @base64d | scan("billing|contractor")] | unique[])"
 		elif .metadata.name == "policy-configmap" then "contains \(.data)"
 		else empty end)' | sort

@@ -269,7 +269,8 @@ static void only_an_own_former_image_is_a_rollback(void **state UNUSED)
 	served_spec(s, arena_printf(a, "{'image':'%s@%s'}", ref, digest));
 	served_settle(s);
 	served_says(s, "RolledBack", "until you remove spec.image");
-	assert_null(strstr(json_text(a, served_template(s)), "documents-sha256"));
+	served_assert_has(s, served_template(s),
+		json_get_str(json_first(served_status(s, "history")), "documentsHash"));
 }
 
 static void a_tls_secret_that_cannot_be_used_is_named(void **state UNUSED)

@@ -124,6 +124,8 @@ static void a_pinned_image_is_only_reported(void **state UNUSED)
 		struct served *s = served_after_edit(a, pins[i]);
 
 		second_pod_fails(s, "store");
+		pod_put(s, "store", "second",
+			"{'initContainerStatuses':[{'name':'apim-documents','state':{'waiting':{'reason':'ErrImagePull'}}}]}");
 		served_reconcile(s);
 		served_says(s, "Ready", "True");
 		served_says(s, "ReplicasAvailable", "a pinned image is not built again");

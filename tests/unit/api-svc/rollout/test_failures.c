@@ -194,8 +194,7 @@ static void an_image_with_other_documents_stalls_at_once(void **state UNUSED)
 	served_spec(s, "{'image':'reg:5000/gw/test.store:1'}");
 	served_reconcile(s);
 	served_reconcile(s);
-	served_says(
-		s, "Stalled", "True ImageMismatch: spec.image reg:5000/gw/test.store:1 has other");
+	served_says(s, "Stalled", "True ImageMismatch: image reg:5000/gw/test.store:1 has other");
 }
 
 static void the_deadline_of_the_former_rollout_is_not_blamed(void **state UNUSED)
