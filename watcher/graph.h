@@ -106,8 +106,9 @@ struct root {
 	bool has_failure; /* a problem that is more than a notice */
 	bool expires;	  /* a certificate, soon or already */
 	bool lacks_policy;
-	bool is_unenforced; /* AccessEnforced is False */
-	bool forced;	    /* reconcile even if nothing changed */
+	bool is_unenforced;   /* AccessEnforced is False */
+	bool lacks_documents; /* the reason of Programmed is ImageWithoutDocuments */
+	bool forced;	      /* reconcile even if nothing changed */
 	bool told_deleting;
 	uint8_t used_percent;	  /* of a SharedGateway: the highest in its status */
 	struct upgrade {	  /* of an API or a SharedGateway */
@@ -213,6 +214,7 @@ struct index {
 	size_t n_expiring;
 	size_t n_without_policy;
 	size_t n_unenforced;
+	size_t n_without_documents;
 	size_t n_due;
 	size_t n_edges;
 	size_t bytes;

@@ -73,6 +73,7 @@ static void node_count(struct index *ix, const struct node *n, int sign)
 	ix->n_expiring += (size_t)(r && r->expires ? sign : 0);
 	ix->n_without_policy += (size_t)(r && r->lacks_policy ? sign : 0);
 	ix->n_unenforced += (size_t)(r && r->is_unenforced ? sign : 0);
+	ix->n_without_documents += (size_t)(r && r->lacks_documents ? sign : 0);
 }
 
 static void advance(struct index *ix, enum kind kind, const char *version)
@@ -284,6 +285,7 @@ struct index_figures index_figures(const struct index *ix)
 		.expiring = ix->n_expiring,
 		.without_policy = ix->n_without_policy,
 		.unenforced = ix->n_unenforced,
+		.without_documents = ix->n_without_documents,
 		.records = ix->n_edges,
 		.due = ix->n_due,
 		.outdated = ix->upgrade.n_outdated,

@@ -114,6 +114,7 @@ struct index_figures {
 	size_t expiring;		/* roots with a certificate that expires soon, or has */
 	size_t without_policy;		/* APIs whose PolicyApplied is False or Unknown */
 	size_t unenforced;		/* roots whose AccessEnforced is False */
+	size_t without_documents;	/* APIs whose image has no documents */
 	size_t records;			/* inputs and children recorded by them */
 	size_t due;			/* messages that wait to be told */
 	size_t bytes;			/* of our own structures */

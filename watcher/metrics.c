@@ -67,6 +67,7 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "certificates_expiring", known.expiring);
 	add(&s, "policy_not_applied", known.without_policy);
 	add(&s, "access_not_enforced", known.unenforced);
+	add(&s, "images_without_documents", known.without_documents);
 	add(&s, "upgrade_pending", known.outdated);
 	add(&s, "upgrade_stopped", known.upgrade_stopped_by != NULL);
 	add(&s, "records", known.records);

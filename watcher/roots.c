@@ -137,6 +137,9 @@ void roots_update(struct index *ix, struct node *n, const struct json *object)
 	r->lacks_policy = policy_is_pending(object);
 	r->is_unenforced = str_eq(
 		json_get_str(status_condition(object, COND_ACCESS_ENFORCED), "status"), "False");
+	r->lacks_documents =
+		str_eq(json_get_str(status_condition(object, COND_PROGRAMMED), "reason"),
+			REASON_IMAGE_WITHOUT_DOCUMENTS);
 	if (n->kind == KIND_API || n->kind == KIND_SHARED_GATEWAY)
 		upgrade_read(ix, r, object);
 	if (n->kind == KIND_API)

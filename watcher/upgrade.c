@@ -35,16 +35,24 @@ static bool api_is_outdated(const struct index *ix, const struct json *api)
 	return false;
 }
 
-static bool condition_is_true(const struct json *api, const char *type)
+static bool condition_is(const struct json *api, const char *type, const char *status)
 {
-	return str_eq(json_get_str(status_condition(api, type), "status"), "True");
+	return str_eq(json_get_str(status_condition(api, type), "status"), status);
+}
+
+/* Returns whether the object itself keeps its gateway from becoming ready. That says nothing about
+ * the new release, so it must not pause the upgrade of the others. */
+static bool root_is_at_fault(const struct root *r, const struct json *api)
+{
+	return r->lacks_documents || condition_is(api, COND_ACCEPTED, "False") ||
+	       condition_is(api, COND_RESOLVED_REFS, "False");
 }
 
 void upgrade_read(struct index *ix, struct root *r, const struct json *api)
 {
 	struct upgrade *u = &r->upgrade;
 	const bool is_outdated = r->observed > 0 && api_is_outdated(ix, api);
-	const bool is_ready = condition_is_true(api, COND_READY) && r->generation == r->observed;
+	const bool is_ready = condition_is(api, COND_READY, "True") && r->generation == r->observed;
 
 	if (u->is_ready && !is_ready) {
 		u->is_rolling = u->is_outdated && !is_outdated;
@@ -54,9 +62,11 @@ void upgrade_read(struct index *ix, struct root *r, const struct json *api)
 	} else if (r->observed == 0) {
 		u->unready_us = graph_now_us(ix);
 	}
+	if (root_is_at_fault(r, api))
+		u->is_rolling = false;
 	u->is_outdated = is_outdated;
 	u->is_ready = is_ready;
-	u->is_built = condition_is_true(api, COND_BUILT);
+	u->is_built = condition_is(api, COND_BUILT, "True");
 	ix->upgrade.is_possible = ix->upgrade.is_possible || is_outdated;
 }
 

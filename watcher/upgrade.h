@@ -2,8 +2,9 @@
  * status names other base images than the current ones. Internal to the watcher's pure part.
  *
  * Only a few APIs are upgraded at a time, and users' edits count against the same slots. If a
- * previously ready gateway does not become ready again in time, the upgrade pauses. A standby
- * replica tracks the same state, so the upgrade's progress is lost only if all watchers restart.
+ * previously ready gateway does not become ready again in time, the upgrade pauses, unless its API
+ * is invalid or its image has no documents. A standby replica tracks the same state, so the
+ * upgrade's progress is lost only if all watchers restart.
  */
 #ifndef WATCHER_UPGRADE_H
 #define WATCHER_UPGRADE_H

@@ -144,6 +144,14 @@ groups:
         annotations:
           summary: A gateway does not enforce a rule of access.
           description: Read condition AccessEnforced in kubectl describe apis,sharedgateways -A.
+      - alert: ApimImageWithoutDocuments
+        expr: |
+          max(apim_watcher_images_without_documents) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The image of an API has no documents. Its old pods keep serving, and may miss revocations and policies.
+          description: Find the API in column PROBLEM of kubectl get apis -A. Correct it if it is invalid, and otherwise promote an image that this operator has built, or end the rollback.
       - alert: ApimStoreNearlyFull
         # Daily statistics use all the room that they have, and then only reach back less far.
         expr: |

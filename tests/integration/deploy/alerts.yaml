@@ -119,6 +119,7 @@ tests:
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_access_not_enforced{job="apim-operator"}', values: 1x70}
+      - {series: 'apim_watcher_images_without_documents{job="apim-operator"}', values: 1x70}
       - {series: 'apim_store_used_ratio{store="bills"}', values: 0.8x70}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing"})
@@ -128,6 +129,7 @@ tests:
           - {labels: '{alertname="ApimObjectStalled"}', value: 1}
           - {labels: '{alertname="ApimPolicyNotApplied"}', value: 1}
           - {labels: '{alertname="ApimAccessNotEnforced"}', value: 1}
+          - {labels: '{alertname="ApimImageWithoutDocuments"}', value: 1}
           - {labels: '{alertname="ApimStoreNearlyFull"}', value: 1}
           - {labels: '{alertname="ApimQueueLong", component="api-svc"}', value: 1}
           - {labels: '{alertname="ApimServiceDown", component="builder-svc"}', value: 1}

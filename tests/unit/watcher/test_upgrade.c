@@ -14,19 +14,25 @@ enum progress {
 
 static const char *const images[] = { "gateway:2" };
 
-static void root_put(struct scene *s, enum kind kind, const char *name, enum progress at)
+static void root_put_with(struct scene *s, enum kind kind, const char *name, enum progress at,
+	const struct json *condition)
 {
 	s->version++;
 	index_upsert(s->index, kind,
 		json_format(s->arena,
 			"{'metadata':{'namespace':'shop','name':%s,'uid':%s,'generation':1,'resourceVersion':%s},"
-			"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':%s},{'type':'Built','status':%s}],"
+			"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':%s},{'type':'Built','status':%s},%j],"
 			"'dependencies':[{'kind':'EnvironmentVariable','name':'RUNTIME_IMAGE','resourceVersion':%s}]}}",
 			name, name, text(s, s->version),
 			at == OUTDATED || at == UPGRADED ? "True" : "Unknown",
-			at == BUILDING ? "Unknown" : "True",
+			at == BUILDING ? "Unknown" : "True", condition,
 			at == OUTDATED ? "gateway:1" : "gateway:2"),
 		text(s, s->version));
+}
+
+static void root_put(struct scene *s, enum kind kind, const char *name, enum progress at)
+{
+	root_put_with(s, kind, name, at, json_object(s->arena));
 }
 
 static void api_put(struct scene *s, const char *name, enum progress at)
@@ -128,6 +134,25 @@ static void an_api_that_was_not_ready_stops_nothing(void **state)
 	assert_int_equal(ticks(s, UPGRADED), 1);
 }
 
+static void an_api_that_is_itself_at_fault_stops_nothing(void **state)
+{
+	static const char *const faults[] = { "{'type':'Accepted','status':'False'}",
+		"{'type':'ResolvedRefs','status':'False'}",
+		"{'type':'Programmed','status':'False','reason':'ImageWithoutDocuments'}" };
+	SCENE;
+
+	upgrade_begin(s, ARRAY_LEN(faults));
+	assert_int_equal(ticks(s, ROLLING), ARRAY_LEN(faults));
+	for (size_t i = 0; i < ARRAY_LEN(faults); i++)
+		root_put_with(s, KIND_API, arena_printf(s->arena, "api-%zu", i), ROLLING,
+			json_format(s->arena, faults[i]));
+	passes(s, UPGRADE_TIMEOUT_MS);
+	api_put(s, "late", OUTDATED);
+	assert_int_equal(ticks(s, UPGRADED), 1);
+	assert_null(index_figures(s->index).upgrade_stopped_by);
+	assert_int_equal(index_figures(s->index).without_documents, 1);
+}
+
 static void a_request_that_the_old_version_took_is_repeated(void **state)
 {
 	SCENE;
@@ -181,6 +206,7 @@ int main(void)
 		TEST(an_edit_takes_a_slot_for_a_while),
 		TEST(a_gateway_that_stays_unready_stops_the_upgrade),
 		TEST(an_api_that_was_not_ready_stops_nothing),
+		TEST(an_api_that_is_itself_at_fault_stops_nothing),
 		TEST(a_request_that_the_old_version_took_is_repeated),
 		TEST(a_new_api_begins_no_upgrade),
 		TEST(a_shared_gateway_awaits_no_build_and_can_stop_the_upgrade),
