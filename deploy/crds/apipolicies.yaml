@@ -136,7 +136,7 @@ spec:
                             set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
                             fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set from the caller's token, as a map from header name to claim name."}
                             fromRequest: {type: object, maxProperties: 64, additionalProperties: {type: string, enum: [address, uri, url, prefix, requestId]}, description: "The headers to set from the request, as a map from header name to address, uri, url, prefix or requestId."}
-                            remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                            remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove. A final * matches any rest of a name.}
                         response:
                           type: object
                           description: Header rules for responses, including the gateway's own error responses.

@@ -190,6 +190,26 @@ bool header_rules_replace(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+/* Returns whether an entry of `remove` with a final "*" covers the name. Such an entry spares the
+ * headers that frame and route the request, which no rule may name. */
+static bool prefixes_cover(const struct header_rules *rules, struct span name)
+{
+	for (size_t i = 0; i < rules->remove.n; i++) {
+		const char *entry = rules->remove.at[i];
+		const size_t n = strlen(entry) - 1;
+
+		if (str_ends(entry, "*") && name.n >= n &&
+			header_names_match((struct span){ entry, n }, (struct span){ name.at, n }))
+			return !header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE);
+	}
+	return false;
+}
+
+bool header_rules_strip(const struct header_rules *rules, struct span name)
+{
+	return header_rules_replace(rules, name) || prefixes_cover(rules, name);
+}
+
 static const struct answer_header *entry_find(
 	const struct answer_header *list, size_t n, struct span name)
 {
@@ -260,7 +280,8 @@ const char *header_rules_find_lacking(
 		name = entry_find_lacking(needed->from_request, needed->n_from_request,
 			given->from_request, given->n_from_request);
 	for (size_t i = 0; !name && i < needed->remove.n; i++)
-		if (!rules_drop(given, span_of(needed->remove.at[i])))
+		if (!rules_drop(given, span_of(needed->remove.at[i])) &&
+			!prefixes_cover(given, span_of(needed->remove.at[i])))
 			name = needed->remove.at[i];
 	return name;
 }

@@ -114,7 +114,7 @@ static const char *forwarded_header_text(
 	const struct verdict *v = &ctx->verdict;
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	struct span value;
-	const bool is_removed = rules && header_rules_replace(rules, span_of(name)) &&
+	const bool is_removed = rules && header_rules_strip(rules, span_of(name)) &&
 				!header_is_supplied(v, span_of(name), &value);
 
 	if (is_removed || forward_auth_header_is_reserved(name))

@@ -64,7 +64,7 @@ static bool header_goes_to_backend(const struct stripping *s, const ngx_table_el
 	if (v->strip_auth &&
 		(header_name_is(name, v->api->auth_header) || header_name_is_api_key(name, m)))
 		return false;
-	if (rules && header_rules_replace(rules, name))
+	if (rules && header_rules_strip(rules, name))
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;

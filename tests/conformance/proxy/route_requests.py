@@ -253,3 +253,21 @@ def a_route_forwards_only_the_cookie_with_the_verified_token(world, _, is_member
             headers = received(gateway, protocol, path, f"-HCookie: {cookie}", *options)
             assert headers.get_all("Cookie") == (expected and [expected]), (path, cookie, options)
     return gateway
+
+
+@pytest.mark.story
+def a_final_star_removes_request_headers_by_prefix(world, _):
+    gateway, edit = serve(world, False)
+    sent = [f"-H{name}: forged" for name in ("X-User-Id", "x_user_role", "X-User-", "X-User", "X-Users", "X-User-Name")]
+    rules = {"remove": ["X-User-*"], "set": {"X-User-Name": "ann"}}
+    policy = {"apiPolicies": [{"name": "company", "overrides": {"headers": {"request": rules}}}]}
+    for protocol, fields in zip(PROTOCOLS, ({"headers": {"request": rules}}, policy), strict=True):
+        edit(ALL, **fields)
+        headers = received(gateway, protocol, "/x", *sent)
+        kept = {name.lower(): value for name, value in headers.items() if "user" in name.lower()[:7] and name[0] in "xX"}
+        assert kept == {"x-user": "forged", "x-users": "forged", "x-user-name": "ann"}
+    edit(ALL | {"headers": {"request": {"remove": ["*"]}}})
+    headers = received(gateway, "--http1.1", "/x", "-da=1", *sent)
+    assert "forged" not in headers.values()
+    assert (headers["Content-Length"], headers["X-Real-IP"]) == ("3", "127.0.0.1") and headers["Content-Type"]
+    return gateway
