@@ -332,9 +332,9 @@ static bool response_is_shareable(ngx_http_request_t *r, const struct ctx *ctx)
 		return false;
 	if (answer_says(r, "public") || answer_says(r, "s-maxage"))
 		return true;
-	/* Behind a route, any cookie may be the application's session. Frameworks put
-	 * must-revalidate on personal pages, too. */
-	if (verdict_is_for_application(v) && request_header(r, "cookie"))
+	/* Any cookie may be the application's session. Frameworks put must-revalidate on personal
+	 * pages, too. */
+	if (request_header(r, "cookie"))
 		return false;
 	if (answer_says(r, "must-revalidate"))
 		return true;

@@ -67,11 +67,10 @@ def a_route_shares_the_response_to_a_cookie_only_if_it_is_public(world, _, is_me
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
-def an_operation_beside_its_route_shares_no_response_to_a_cookie(world, _, is_member):
+def a_documented_operation_shares_no_response_to_a_cookie(world, _, is_member):
     document = STUB | {"x-apim-stub": False, "paths": {SAY.removeprefix("/shop"): {"get": {}}}}
     api = {
         "backends": backends(world.backend),
-        "routes": [SITE | {"undocumented": True}],
         "operations": [{"match": "*", "open": True}],
     } | ON
     gateway = serve_either(world, is_member, document, {"version": 10, "api": api})
