@@ -6,7 +6,6 @@
 #include "compiler/lint/bypass.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
-#include "compiler/policy/precedence.h"
 #include "compiler/route/closed_methods.h"
 #include "compiler/route/loss.h"
 #include "compiler/route/wider.h"
@@ -197,19 +196,6 @@ static void pair_check(const struct check *c, const struct entry *own, const str
 	}
 }
 
-/* Warns if a default lets a path past the rules of an authorization service. Such a service may
- * read "/admin%2Fusers" as one segment, which the backend then splits. */
-static void encoded_slashes_check(struct model *m)
-{
-	const struct setting_row *row = setting_row_get(m, "x-apim-encoded-slashes");
-
-	if (m->contract.authorization && setting_is_on(m, row) &&
-		!setting_merge(m, NULL, row).value)
-		reader_warn(&m->reader, "GuardDropped",
-			place_get(&m->reader, m->fields, row->field),
-			"is true by default, so a path with %%2F can pass the rules of the authorization service; set encodedSlashes: false, or true if that service decodes paths as the backends do");
-}
-
 static void model_check(struct model *m)
 {
 	struct arena *a = m->reader.a;
@@ -229,7 +215,6 @@ static void model_check(struct model *m)
 				pair_check(&c, own, other);
 	}
 	wider_pairs_warn(m);
-	encoded_slashes_check(m);
 	closed_methods_note(m);
 }
 

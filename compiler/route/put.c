@@ -2,6 +2,7 @@
 
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
+#include "compiler/policy/precedence.h"
 #include "compiler/route/last_slash.h"
 #include "compiler/route/loss.h"
 #include "gateway/core/http/route.h"
@@ -147,12 +148,23 @@ static void backends_put(
 		to->backends = words_of(&all);
 }
 
+/* Returns whether the API has an authorization service, and allows encoded slashes only by default.
+ */
+static bool slashes_are_kept_from_services(struct model *m)
+{
+	const struct setting_row *row = setting_row_get(m, "x-apim-encoded-slashes");
+
+	return m->contract.authorization && setting_is_on(m, row) &&
+	       !setting_merge(m, NULL, row).value;
+}
+
 void routes_put(struct model *m, struct contract_api *api)
 {
 	if (m->routes.n == 0)
 		return;
 	const char **templates = templates_comparable(m);
 
+	api->keeps_slashes_from_services = slashes_are_kept_from_services(m);
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
 		if (p->is_route)

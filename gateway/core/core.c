@@ -5,6 +5,7 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/challenge.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/auth/place.h"
@@ -319,6 +320,19 @@ static bool source_may_call_operation(struct decision *d)
 	       decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 
+/* A service may read "/admin%2Fusers" as one segment, which the backend then splits. */
+static bool path_is_clear_for_services(struct decision *d)
+{
+	static const struct path_refusal refusal = { .ambiguity = AMBIGUITY_ENCODED_SLASH,
+		.obstacle = PATH_NEEDS_SETTING };
+	const struct contract_api *api = d->route.api;
+
+	if (!d->target.has_encoded_slash || !api->keeps_slashes_from_services ||
+		!operation_asks_service(api, d->verdict->operation))
+		return true;
+	return bad_path_refuse(d, &refusal, true);
+}
+
 /* Returns whether the call would pass routing with that method, and reach the same path. */
 static bool method_is_routed_alike(const struct decision *d, enum method method)
 {
@@ -536,6 +550,7 @@ static bool (*const steps[])(struct decision *d) = {
 	method_exists,
 	backend_path_is_clear,
 	source_may_call_operation,
+	path_is_clear_for_services,
 	method_override_is_safe,
 	gateway_has_room,
 	client_is_known,

@@ -549,6 +549,7 @@ struct contract_api {
 	const struct json *error_template; /* the same, parsed by the loader */
 	bool caches_responses;		   /* for any operation; filled by the loader */
 	bool allows_encoded_slashes;
+	bool keeps_slashes_from_services; /* only a default allows them: calls to services get 400 */
 	bool allows_encoded_semicolons;
 	bool merges_slashes;
 	struct contract_path *paths;

@@ -255,3 +255,21 @@ def a_redirect_that_adds_a_slash_leaves_that_path_to_the_next_route(world, _, is
     expect(alone, {"GET /notes": 301, "GET /notes/": 404, "OPTIONS /notes/": 404})
     alone.stop()
     return gateway
+
+
+@pytest.mark.story
+def a_service_gets_no_encoded_slash_unless_the_api_allows_it(world, _):
+    routes = route("/*", open=True), route("/public/*", open=True, signIn=False)
+    policy = {"apiPolicies": [{"name": "company", "defaults": {"encodedSlashes": True}}]}
+    with running(Service()) as service:
+        opa, forward = ({"authorization": service.setting(**more)} for more in ({}, {"protocol": "forward"}))
+        pod = Pod(world, STUB, stage(world, routes[0], **opa), GATEWAY_WORKERS="1")
+        gateway = pod.gateway.start()
+        expect(gateway, {"GET /admin%2Fusers": 400, "GET /admin%2fusers": 400})
+        assert not service.requests
+        pod.edit(api=stage(world, *routes, **forward)["api"])
+        expect(gateway, {"GET /admin%2Fusers": 400, "GET /admin/users": 200, "GET /public/a%2Fb": 200})
+        for allowing in {"encodedSlashes": True}, policy:
+            pod.edit(api=stage(world, routes[0], **opa, **allowing)["api"])
+            expect(gateway, {"GET /admin%2Fusers": 200})
+    return gateway

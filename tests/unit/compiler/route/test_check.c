@@ -333,20 +333,6 @@ static void a_policy_that_closes_a_route_makes_no_list_invalid(void **state UNUS
 	assert_true(found.warnings > 0);
 }
 
-static void encoded_slashes_beside_an_authorization_service_need_a_decision(void **state UNUSED)
-{
-#define ASKS "authorization: {url: 'http://opa'}, routes: [{path: /docs/*}]"
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct toolkit_diagnostics found = compile(a, NULL, ASKS);
-
-	assert_int_equal(found.list.n, 1);
-	assert_non_null(strstr(toolkit_diagnostic_text(a, found.list.at[0]),
-		"warning: spec.encodedSlashes: is true by default"));
-	assert_int_equal(compile(a, NULL, ASKS ", encodedSlashes: true").list.n, 0);
-	assert_int_equal(compile(a, NULL, ASKS ", encodedSlashes: false").list.n, 0);
-	assert_int_equal(compile(a, ORDERS, ASKS).list.n, 0);
-}
-
 static void validation_without_a_document_gets_a_warning(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -427,7 +413,6 @@ int main(void)
 		cmocka_unit_test(
 			a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback),
 		cmocka_unit_test(a_scope_that_a_prefix_once_replaced_makes_no_list_invalid),
-		cmocka_unit_test(encoded_slashes_beside_an_authorization_service_need_a_decision),
 		cmocka_unit_test(validation_without_a_document_gets_a_warning),
 		cmocka_unit_test(a_star_in_the_value_of_when_gets_a_note),
 		cmocka_unit_test(a_response_rule_for_long_caching_gets_a_note),
