@@ -13,7 +13,6 @@
 #include "gateway/core/auth/subscription.h"
 #include "gateway/core/bad_path.h"
 #include "gateway/core/contract/login.h"
-#include "gateway/core/contract/overrides.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
@@ -331,58 +330,6 @@ static bool path_is_clear_for_services(struct decision *d)
 		!operation_asks_service(api, d->verdict->operation))
 		return true;
 	return bad_path_refuse(d, &refusal, true);
-}
-
-/* Returns whether the call would pass routing with that method, and reach the same path. */
-static bool method_is_routed_alike(const struct decision *d, enum method method)
-{
-	struct core_request request = *d->request;
-	struct verdict verdict = { 0 };
-	struct decision other = {
-		.core = d->core, .a = d->a, .request = &request, .verdict = &verdict
-	};
-
-	request.method = method;
-	return target_is_clear(&other) && other.route.path == d->route.path &&
-	       method_exists(&other) && backend_path_is_clear(&other);
-}
-
-/* Returns the one of OVERRIDE_METHODS with that name, or METHOD_OTHER. Backends ignore its case. */
-static enum method override_parse(struct span name)
-{
-	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-		if ((m & OVERRIDE_METHODS) && span_is_nocase(name, method_name((enum method)m)))
-			return (enum method)m;
-	return METHOD_OTHER;
-}
-
-/* Passes on the X-HTTP-Method-Override of a POST to a route. The call is checked as a POST, so it
- * is refused if the named method could be judged differently, as by a service or a hook. */
-static bool method_override_is_safe(struct decision *d)
-{
-	const struct contract_operation *op = d->verdict->operation;
-	const struct contract_api *api = d->route.api;
-	struct span value;
-
-	/* A documented part of a route allows no override, and must not run one as a POST. */
-	if (op->method != METHOD_POST || !verdict_is_for_application(d->verdict))
-		return true;
-	const size_t n = decision_header(d, "x-http-method-override", &value);
-
-	if (n == 0)
-		return true;
-	/* Backends disagree about which of several methods counts. */
-	if (n > 1 || span_before(value, ',').n < value.n)
-		return decision_refuse(d, REFUSAL_METHOD_OVERRIDE);
-	const enum method method = override_parse(span_trim(value));
-
-	if (method == METHOD_OTHER)
-		return true; /* the header is removed */
-	if (api->authorization || api->hooks.request || op->hooks.request ||
-		!(d->route.path->overrides & method) || !method_is_routed_alike(d, method))
-		return decision_refuse(d, REFUSAL_METHOD_OVERRIDE);
-	d->verdict->method_override = method_name(method);
-	return true;
 }
 
 /* Returns the index of the endpoint for the caller's type of key, or SIZE_MAX if there is none. */

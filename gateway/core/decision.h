@@ -148,6 +148,9 @@ enum method preflight_route(struct decision *d);
  * those of the path. */
 void preflight_answer(struct decision *d, unsigned int methods);
 
+/* method_override.c. Refuses a call that names another method, unless its checks cover that one. */
+bool method_override_is_safe(struct decision *d);
+
 bool client_is_known(struct decision *d); /* authenticate.c: by a certificate, if one is needed */
 
 /* authenticate.c: the caller satisfies an entry of the operation's `security`, or need not. */

@@ -25,7 +25,7 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_METHOD_OVERRIDE] = { .status = 400,
 		.code = 400,
 		.reason = "method override not allowed",
-		.description = "This X-HTTP-Method-Override is not allowed here. "
+		.description = "The method that a header or _method names is not allowed here. "
 			       "Send the request with its real method" },
 	[REFUSAL_NOT_FOUND] = { .status = 404, .code = 404, .reason = "not found" },
 	[REFUSAL_METHOD_NOT_ALLOWED] = { .status = 405,

@@ -119,7 +119,7 @@ struct verdict {
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
 	const char *bearer;  /* the Authorization header for `forwardToken`, or NULL */
-	const char *method_override; /* the value of X-HTTP-Method-Override, or NULL */
+	bool has_method_override; /* the call names another method, and may be forwarded with it */
 	/* One value for each entry of the request headers' from_claims, or NULL. */
 	const struct span *claim_values;
 	const struct span *request_values; /* the same for from_request */

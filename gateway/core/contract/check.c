@@ -8,7 +8,6 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
-#include "gateway/core/contract/overrides.h"
 #include "gateway/core/error_body.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -248,7 +247,6 @@ bool path_finish(struct loader *l, void *object)
 			return field_bad(l, "operations", "each method once");
 		p->methods |= p->operations[i].method;
 	}
-	p->overrides = path_find_overrides(l->c, p);
 	return contract_template_ok(p->template, l->err) || err_wrap(l->err, "template");
 }
 

@@ -442,9 +442,6 @@ struct contract_path {
 	uint32_t ending;      /* enum path_ending; 0 if no "*" could take the other one */
 	unsigned int methods; /* union of enum method of the operations */
 	uint32_t hidden;      /* the same of hidden operations, which are not among them */
-	/* The methods that a POST may name in X-HTTP-Method-Override, because they have its route
-	 * and its settings. Filled by the loader. */
-	unsigned int overrides;
 	bool is_route;
 	/* The methods for which a route takes its path only without a last slash. */
 	uint32_t bare_methods;
@@ -549,7 +546,8 @@ struct contract_api {
 	const struct json *error_template; /* the same, parsed by the loader */
 	bool caches_responses;		   /* for any operation; filled by the loader */
 	bool allows_encoded_slashes;
-	bool keeps_slashes_from_services; /* only a default allows them: calls to services get 400 */
+	/* Only a default allows them, so a call that a service would judge gets 400. */
+	bool keeps_slashes_from_services;
 	bool allows_encoded_semicolons;
 	bool merges_slashes;
 	struct contract_path *paths;

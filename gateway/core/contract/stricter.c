@@ -242,3 +242,43 @@ bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
 	       their_op->rate_limits.n > 0 || validation_is_enforced(theirs) ||
 	       body_limit_is_stricter(their_op->max_body_bytes, our_op->max_body_bytes);
 }
+
+/* Returns whether `theirs` refuses invalid messages that `ours` does not check in the same way. The
+ * loader stores equal rules once, so their addresses can be compared. */
+static bool validation_is_skipped(
+	const struct contract_operation *theirs, const struct contract_operation *ours)
+{
+	const struct contract_validation needed = theirs->applied_validation;
+	const struct contract_validation given = ours->applied_validation;
+	const bool has_same_level =
+		needed.requests == given.requests && needed.read_only == given.read_only;
+
+	if (theirs->n_parameters > 0 && needed.requests == VALIDATION_ENFORCE &&
+		(theirs->parameters != ours->parameters || !has_same_level))
+		return true;
+	if (theirs->request && needed.requests != VALIDATION_REPORT &&
+		(theirs->request != ours->request || !has_same_level))
+		return true;
+	return theirs->n_answers > 0 && needed.responses != VALIDATION_REPORT &&
+	       (theirs->answers != ours->answers || needed.responses != given.responses);
+}
+
+static bool limits_are_equal(const struct contract_operation *x, const struct contract_operation *y)
+{
+	if (x->tier.limit != y->tier.limit || x->rate_limits.n != y->rate_limits.n)
+		return false;
+	for (size_t i = 0; i < x->rate_limits.n; i++)
+		if (!str_eq(x->rate_limits.at[i].name, y->rate_limits.at[i].name))
+			return false;
+	return x->max_body_bytes == y->max_body_bytes;
+}
+
+bool guards_are_shared(struct api_operation theirs, struct api_operation ours)
+{
+	const struct contract_operation *their_op = theirs.operation, *our_op = ours.operation;
+
+	return !access_is_stricter(theirs, ours) && !access_is_stricter(ours, theirs) &&
+	       !headers_are_stricter(theirs, ours) && !headers_are_stricter(ours, theirs) &&
+	       !hooks_are_stricter(&their_op->hooks, &our_op->hooks) &&
+	       limits_are_equal(their_op, our_op) && !validation_is_skipped(their_op, our_op);
+}

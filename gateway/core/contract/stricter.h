@@ -25,4 +25,8 @@ bool headers_are_stricter(struct api_operation theirs, struct api_operation ours
 /* Compares the authorization service, hooks, rate limits, validation and the body's size. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours);
 
+/* Returns whether two operations of one API have the same guards, so that a call that has passed
+ * `ours` may run as one of `theirs`. It does not consider the API's services and hooks. */
+bool guards_are_shared(struct api_operation theirs, struct api_operation ours);
+
 #endif

@@ -134,8 +134,7 @@ const char *backend_path_reverse(
 	return s.len > 0 ? s.ptr : "/";
 }
 
-/* Returns the path that the backend gets, below the path of its URL. */
-static struct span backend_path_of_call(
+struct span backend_path_of_call(
 	struct arena *a, const struct contract_operation *op, const struct route *route)
 {
 	const struct span sent = route_forward(a, route, span_of(""));

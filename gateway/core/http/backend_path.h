@@ -46,6 +46,10 @@ bool backend_path_prefixes(struct arena *a, const struct backend_path *p, struct
 const char *backend_path_reverse(
 	struct arena *a, const struct backend_path *p, const char *template, struct span path);
 
+/* Returns the path that the backend gets, below the path of its URL. */
+struct span backend_path_of_call(
+	struct arena *a, const struct contract_operation *op, const struct route *route);
+
 /* Returns the template of one of op->rivals to which the backend might route the call, or NULL if
  * there is none. op->rivals must not be NULL. */
 const char *backend_path_find_rival(

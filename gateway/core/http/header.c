@@ -92,6 +92,17 @@ bool header_is_denied(struct span name, enum header_author author)
 						      span_starts_nocase(name, "x-accel-"));
 }
 
+bool header_overrides_method(struct span name)
+{
+	static const struct span names[] = { { NAME("x-http-method") },
+		{ NAME("x-http-method-override") }, { NAME("x-method-override") } };
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (header_names_match(name, names[i]))
+			return true;
+	return false;
+}
+
 /* Returns whether the character is a letter, a digit, "-" or "_". */
 static bool character_is_usual(unsigned char c)
 {

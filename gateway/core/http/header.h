@@ -17,6 +17,9 @@ bool header_is_denied(struct span name, enum header_author author);
  * "X_JWT.Assertion" and "X-JWT-Assertion" as one header. */
 bool header_names_match(struct span x, struct span y);
 
+/* Returns whether frameworks read a request's method from a header of this name. */
+bool header_overrides_method(struct span name);
+
 bool header_name_is_valid(struct span name); /* a token of RFC 9110 */
 bool header_name_is_usual(struct span name); /* letters, digits, "-" and "_" */
 bool header_name_is_lower(const char *name); /* valid, and in lower case */

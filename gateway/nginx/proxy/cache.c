@@ -82,7 +82,7 @@ bool cache_has(const struct ctx *ctx)
 	const ngx_http_request_t *r = ctx->request;
 
 	return verdict_traffic(&ctx->verdict)->cache_s > 0 &&
-	       (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
+	       (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) && !ctx->verdict.has_method_override &&
 	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
 	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when &&
 	       !range_has_unknown_unit(request_header(r, "range")) &&

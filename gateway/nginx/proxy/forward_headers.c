@@ -4,6 +4,7 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
+#include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/validate/body.h"
@@ -64,6 +65,8 @@ static bool header_goes_to_backend(const struct stripping *s, const ngx_table_el
 	if (v->strip_auth &&
 		(header_name_is(name, v->api->auth_header) || header_name_is_api_key(name, m)))
 		return false;
+	if (v->has_method_override && header_overrides_method(name))
+		return true;
 	if (rules && header_rules_strip(rules, name))
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
@@ -155,9 +158,6 @@ static bool route_headers_add(const struct ctx *ctx)
 
 	if (!v->operation || !verdict_is_for_application(v))
 		return true;
-	if (v->method_override && !header_push(&ctx->request->headers_in.headers,
-					  "X-HTTP-Method-Override", span_of(v->method_override)))
-		return false;
 	return route_header_add(ctx, &address, ctx->client) &&
 	       route_header_add(ctx, &port, caller_port(ctx));
 }

@@ -96,20 +96,6 @@ def a_route_takes_what_the_document_omits(world, _, is_member):
 
 
 @pytest.mark.story
-def an_operation_beside_its_route_never_runs_an_override_as_a_post(world, _):
-    paths = {"/api/posts": {"post": {}}}
-    pod = Pod(world, document(paths), stage_of(world, route("/api/*", undocumented=True)), GATEWAY_WORKERS="1")
-    gateway = pod.gateway.start()
-    deleting = staff(world) | {"X-HTTP-Method-Override": "DELETE"}
-    expect(gateway, {"POST /api/posts": 200, "DELETE /api/posts": 200}, staff(world))
-    expect(gateway, {"POST /api/posts": 400, "POST /api/other": 200, "DELETE /api/posts": 200}, deleting)
-    # Without a route that takes the omitted calls, the header is only removed.
-    pod.edit(api=stage_of(world, route("/site/*"))["api"])
-    expect(gateway, {"POST /api/posts": 200}, deleting)
-    return gateway
-
-
-@pytest.mark.story
 def no_route_reaches_a_validated_operation_at_the_backend(world, _):
     answer = {"responses": {"200": ORDER | {"description": "An order"}}}
     paths = {"/api/orders": {"post": {"requestBody": ORDER}}, "/api/latest": {"get": answer}, "/api/debug": {"get": {}}}

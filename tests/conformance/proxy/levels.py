@@ -264,7 +264,9 @@ def a_response_to_credentials_that_only_the_backend_checks_is_not_cached(world, 
                 options,
             )
             assert is_stored(f"{SAY}?h=Cache-Control:s-maxage=600&i={i}{query}", protocol, *options), (query, options)
-        assert is_stored(SAY + "?h=Cache-Control:max-age=600", protocol, "-HX-Other: a", "-HCookie: theme=dark")
+        assert is_stored(SAY + "?h=Cache-Control:max-age=600", protocol, "-HX-Other: a")
+        for i, (value, expected) in enumerate((("max-age=600,must-revalidate", False), ("max-age=600,public", True))):
+            assert is_stored(f"{SAY}?h=Cache-Control:{value}&c={i}", protocol, "-HCookie: session=a") == expected
     assert received(gateway, "/open", {"X-Key": "a"})["x-key"] == "a"
     edit(operations=[all_open], headers={"request": {"remove": ["Cookie"]}}, **cached)
     assert is_stored(SAY + "?h=Cache-Control:max-age=600", "--http2", "-HCookie: X-Key=a")

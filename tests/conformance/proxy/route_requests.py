@@ -1,10 +1,9 @@
-"""What a route's backend gets of a request: its length, address and port, method override and token's cookie."""
+"""What a route's backend gets of a request: its length, address and port, and token's cookie."""
 
 import json
 
 import pytest
 
-from support.authorization import Service
 from support.backend import Backend
 from support.calls import bearer, call
 from support.route_lists import STUB
@@ -16,7 +15,6 @@ from support.world import running
 
 ALL = {"path": "/*", "open": True}
 MIB = 1024 * 1024
-OVERRIDE = "X-HTTP-Method-Override"
 
 
 def staff(world, **claims):
@@ -124,85 +122,6 @@ def the_address_of_a_route_counts_for_the_cache_only_through_vary(world, _):
     return gateway
 
 
-def overridden(gateway, path, *values, options=()):
-    """Sends a POST. Returns the overrides that the backend got, or the status of a refusal."""
-    results = []
-    for protocol in PROTOCOLS:
-        status, echo = curl(gateway, protocol, path, "-XPOST", *(f"-H{OVERRIDE}: {v}" for v in values), *options)
-        results.append(headers_of(echo).get_all(OVERRIDE, []) if status == 200 else status)
-    assert results[0] == results[1]
-    return results[0]
-
-
-@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
-def a_route_passes_on_one_override_of_a_post(world, _, is_member):
-    gateway, edit = serve(world, is_member)
-    edit(
-        ALL,
-        {
-            "path": "/staff/*",
-            "scopes": ["write"],
-            "rateLimits": ["three"],
-            "backendPath": "/v1/*",
-            "sourceRanges": {"allow": ["127.0.0.0/8"]},
-            "headers": {"request": {"set": {"A": "b"}}},
-            "backends": [{"url": url(world.backend.port) + "/staff"}],
-        },
-    )
-    for method in "PUT", "PATCH", "DELETE", "delete":
-        assert overridden(gateway, "/x", method) == [method.upper()]
-    for method in "GET", "HEAD", "POST", "TRACE":
-        assert overridden(gateway, "/x", method) == []
-    for values in ("DELETE", "PUT"), ("GET", "DELETE"), ("GET, DELETE",):
-        assert overridden(gateway, "/x", *values) == 400
-    assert overridden(gateway, "/staff/x", "DELETE") == 401
-    writer = [f"-HAuthorization: {staff(world, scope='write')}"]
-    assert overridden(gateway, "/staff/x", "DELETE", options=writer) == ["DELETE"]
-    others = "X_HTTP_Method_Override", "X-HTTP-Method", "X-Method-Override"
-    headers = received(gateway, "--http1.1", "/x", "-XPOST", *(f"-H{name}: DELETE" for name in others))
-    assert "DELETE" not in headers.values()
-    for method in "GET", "PUT":
-        assert OVERRIDE not in received(gateway, "--http2", "/x", f"-X{method}", f"-H{OVERRIDE}: DELETE")
-    return gateway
-
-
-@pytest.mark.story
-def an_override_never_skips_a_setting_of_its_method(world, _):
-    gateway, edit = serve(world, False)
-    items, caller = {"path": "/items/*"}, [f"-HAuthorization: {staff(world)}"]
-    for setting in (
-        {"scopes": ["write"]},
-        {"claims": {"role": ["boss"]}},
-        {"hidden": True},
-        {"rateLimits": ["three"]},
-        {"sourceRanges": {"allow": ["10.0.0.0/8"]}},
-        {"respond": {"status": 410}},
-        {"maxBodySize": "1k"},
-        {"headers": {"request": {"set": {"A": "b"}}}},
-        {"backendPath": "/old/*"},
-        {"open": True},
-    ):
-        edit(items, operations=[{"match": "DELETE /items/*"} | setting])
-        assert overridden(gateway, "/items/7", "DELETE", options=caller) == 400, setting
-        assert overridden(gateway, "/items/7", "PUT", options=caller) == ["PUT"], setting
-    edit(
-        ALL,
-        items | {"methods": ["DELETE"]},
-        items | {"methods": ["POST"], "open": True},
-        *({"path": "/twin/*", "methods": [method], "open": True} for method in ("POST", "DELETE")),
-        {"path": "/by/{name}/*", "open": True, "backendPath": "/{name}/*"},
-    )
-    for path in "/items/7", "/ITEMS/7", "/items.json", "/items%2F7", "/items;a/7", "/by/items/7", "/twin/7":
-        assert (overridden(gateway, path), overridden(gateway, path, "DELETE")) == ([], 400), path
-    assert overridden(gateway, "/by/others/7", "DELETE") == ["DELETE"]
-    edit(ALL, apiPolicies=[{"name": "company", "openOperations": ["POST /*", "PUT /*"]}])
-    assert [overridden(gateway, "/x", method) for method in ("PUT", "DELETE")] == [["PUT"], 400]
-    with running(Service()) as service:
-        edit(ALL, authorization=service.setting())
-        assert (overridden(gateway, "/x"), overridden(gateway, "/x", "DELETE")) == ([], 400)
-    return gateway
-
-
 @pytest.mark.story
 def a_documented_operation_gets_nothing_that_is_meant_for_routes(world, _):
     document = {key: STUB[key] for key in ("openapi", "info", "x-wso2-basePath")} | {
@@ -214,11 +133,10 @@ def a_documented_operation_gets_nothing_that_is_meant_for_routes(world, _):
     cookie = f"-HCookie: visit={token}; theme=dark"
     with running(Backend()) as web:
         edit({"path": "/web/*", "backends": [{"url": url(web.port)}]}, forwardToken=True, tokenFrom={"cookie": "visit"})
-        headers = received(gateway, "--http1.1", "/orders", "-XPOST", cookie, f"-H{OVERRIDE}: DELETE")
-        names = "X-Real-IP", "X-Forwarded-Port", OVERRIDE, "Cookie"
-        assert [headers[name] for name in names] == [None, None, None, "theme=dark"]
-        # The hook could decide by the method, and must not see the token.
-        assert overridden(gateway, "/web/x", "DELETE", options=[cookie]) == 400
+        headers = received(gateway, "--http1.1", "/orders", "-XPOST", cookie)
+        names = "X-Real-IP", "X-Forwarded-Port", "Cookie"
+        assert [headers[name] for name in names] == [None, None, "theme=dark"]
+        # The hook must not see the token.
         headers = received(gateway, "--http1.1", "/web/x", cookie)
         assert (headers["Cookie"], headers["X-Read"]) == (f"visit={token}; theme=dark", "theme=dark")
     return gateway
@@ -264,7 +182,9 @@ def a_final_star_removes_request_headers_by_prefix(world, _):
     for protocol, fields in zip(PROTOCOLS, ({"headers": {"request": rules}}, policy), strict=True):
         edit(ALL, **fields)
         headers = received(gateway, protocol, "/x", *sent)
-        kept = {name.lower(): value for name, value in headers.items() if "user" in name.lower()[:7] and name[0] in "xX"}
+        kept = {
+            name.lower(): value for name, value in headers.items() if "user" in name.lower()[:7] and name[0] in "xX"
+        }
         assert kept == {"x-user": "forged", "x-users": "forged", "x-user-name": "ann"}
     edit(ALL | {"headers": {"request": {"remove": ["*"]}}})
     headers = received(gateway, "--http1.1", "/x", "-da=1", *sent)

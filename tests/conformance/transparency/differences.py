@@ -25,8 +25,6 @@ FORGED = {
     "x-original-host",
     "x-original-url",
     "x-rewrite-url",
-    "x-http-method",
-    "x-method-override",
     "x-jwt-assertion",
 }
 # nginx replaces or removes these too, but only in this spelling.
@@ -64,11 +62,8 @@ def ambiguous_path_refuse(call, outcome):
 
 
 def method_override_check(call, outcome):
-    named = call.request.get("x-http-method-override")
-    if call.request.method == "POST" and "," in named:
+    if "," in call.request.get("x-http-method-override"):
         outcome.refuse()
-    elif call.request.method != "POST" or named not in ("PUT", "PATCH", "DELETE"):
-        outcome.request.remove("x-http-method-override")
 
 
 def forged_headers_remove(_, outcome):

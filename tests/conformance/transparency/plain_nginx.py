@@ -193,6 +193,8 @@ def call_draw(chance, client, backend, is_member):
         segments = ["a"]  # the client insists on 100 Continue, which a refused call does not get
     request.target = "/" + "/".join(segments) + chance.choice(QUERIES)
     request.headers |= headers_draw(chance, REQUEST_HEADERS + HTTP1_HEADERS * (client.version == "1.1"))
+    if request.get("expect") and "," in request.get("x-http-method-override"):
+        request.remove("x-http-method-override")
     request.set("host", chance.choice(["wiki.test", "wiki.test:8443"]))
     request.set("x-call", "1")
     client.add_framing(request)
