@@ -313,6 +313,11 @@ static bool backend_path_is_clear(struct decision *d)
 	return true;
 }
 
+static bool operation_has_its_guards(struct decision *d)
+{
+	return !d->verdict->operation->is_refused || decision_refuse(d, REFUSAL_LOST_GUARD);
+}
+
 static bool source_may_call_operation(struct decision *d)
 {
 	return operation_admits_source(d->verdict->operation, d->request->client) ||
@@ -498,6 +503,7 @@ static bool (*const steps[])(struct decision *d) = {
 	backend_path_is_clear,
 	source_may_call_operation,
 	path_is_clear_for_services,
+	operation_has_its_guards,
 	method_override_is_safe,
 	gateway_has_room,
 	client_is_known,

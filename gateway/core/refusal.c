@@ -19,6 +19,11 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900805,
 		.reason = "source address",
 		.description = "The API does not accept requests from this address" },
+	[REFUSAL_LOST_GUARD] = { .status = 403,
+		.code = 900908,
+		.reason = "lost guard",
+		.description =
+			"This operation is closed until the API's owner corrects its settings" },
 	[REFUSAL_NO_BASE_PATH] = { .status = 404, .code = 404, .reason = "no such base path" },
 	[REFUSAL_NO_PATH] = { .status = 404, .code = 404, .reason = "no such path" },
 	[REFUSAL_NO_METHOD] = { .status = 405, .code = 405, .reason = "no such method" },

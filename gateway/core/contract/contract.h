@@ -341,6 +341,8 @@ struct contract_operation {
 	struct contract_words backends;
 	size_t number; /* filled by the loader: among all of the contract */
 	bool secured;
+	/* An accepted revision has lost one of its guards, so the gateway refuses all calls. */
+	bool is_refused;
 	bool identifies_callers; /* it is open, but checks the credentials that are sent */
 	bool optional;		 /* a verified client certificate is enough */
 	size_t *issuers;	 /* indices into contract.issuers that this operation accepts */

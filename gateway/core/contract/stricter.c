@@ -179,7 +179,8 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 				       api->transport.client_cert == CLIENT_CERT_MANDATORY ||
 				       operation_checks_credentials(theirs.operation)))
 		return true;
-	if (theirs.operation->fixed_response && !ours.operation->fixed_response)
+	if ((theirs.operation->fixed_response && !ours.operation->fixed_response) ||
+		(theirs.operation->is_refused && !ours.operation->is_refused))
 		return true;
 	return sign_in_is_stricter(theirs, ours) || cookie_origins_are_stricter(theirs, ours) ||
 	       !source_ranges_contain(

@@ -19,6 +19,7 @@ NOT_PROVOKED = {
     "SUSPENDED": "a revocation with another message",
     "SUBSCRIPTION_BLOCKED": "a revocation at one document, which test_live_list.c crosses with the credentials",
     "AUTHORIZATION_FAILED": "an outage of the service",
+    "LOST_GUARD": "does not depend on credentials",
     "MCP_ORIGIN": "does not depend on credentials",
 }
 
