@@ -36,7 +36,8 @@ static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct j
 				arena_printf(a, "APIPolicy %s%s %s", change->policy,
 					change->is_report ? " only reports:" : ",", change->text));
 	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
-		if (str_eq(d->code, "GuardDropped") || str_eq(d->code, "BackendDropped"))
+		if (str_eq(d->code, "GuardDropped") || str_eq(d->code, "SettingDropped") ||
+			str_eq(d->code, "BackendDropped"))
 			json_add_str(a, notes, toolkit_diagnostic_text(a, d));
 	vec_foreach (const char *, note, &scan->diagnostics.notes)
 		json_add_str(a, notes, note);

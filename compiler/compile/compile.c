@@ -258,10 +258,22 @@ static void put_settings(const struct toolkit_settings *s, struct contract *c)
 
 /* ---- emitting ---- */
 
+static bool operation_is_refused(const struct model_operation *op)
+{
+	bool is_refused =
+		op->contract.is_refused ||
+		(model_checks_credentials(op) && op->security && op->security->is_refused);
+
+	vec_foreach (const struct model_operation *, twin, &op->twins)
+		is_refused |= twin->contract.is_refused;
+	return is_refused;
+}
+
 static void put_operation(
 	struct compiler *k, const struct model_operation *from, struct contract_operation *to)
 {
 	*to = from->contract;
+	to->is_refused = operation_is_refused(from);
 	to->method = from->method;
 	to->id = from->id;
 	to->route = from->route ? from->route->name : NULL;

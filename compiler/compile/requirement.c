@@ -222,13 +222,17 @@ static bool names_share_header(const struct model_name *x, const struct model_na
 	       !security_is_key(x->security) && !security_is_key(y->security);
 }
 
-static void shared_header_warn(
-	struct reader *r, const struct model_name *x, const struct model_name *y)
+/* A call has one such header, so the gateway would accept a caller who satisfies only one scheme.
+ */
+static void shared_header_refuse(struct reader *r, struct model_security *s,
+	const struct model_name *x, const struct model_name *y)
 {
+	s->is_refused = true;
 	if (!reader_has_reported(r, "SchemesShareHeader"))
-		reader_warn(r, "SchemesShareHeader", x->place,
-			"uses the same header as \"%.100s\", so either one suffices; "
-			"write them as two entries",
+		reader_refuse_edit(r, "SchemesShareHeader", x->place,
+			"the gateway refuses the calls that need both",
+			"uses the same header as \"%.100s\", so a caller cannot send both; "
+			"keep one of them, or write them as two entries if either one suffices",
 			y->name);
 }
 
@@ -238,8 +242,7 @@ static bool scheme_reads_auth_header(const struct model_name *n)
 	return n->scheme && !word_is_close(n->scheme, "apiKey");
 }
 
-void requirements_check(
-	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s)
+void requirements_check(struct reader *r, const struct toolkit_inputs *in, struct model_security *s)
 {
 	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
 		return; /* reported by security_of */
@@ -250,7 +253,7 @@ void requirements_check(
 		vec_foreach (const struct model_name *, y, &s->names)
 			if (x != y && x->entry == y->entry && scheme_reads_auth_header(x) &&
 				scheme_reads_auth_header(y))
-				shared_header_warn(r, x, y);
+				shared_header_refuse(r, s, x, y);
 }
 
 /* Drops the entries of `security` whose schemes were all replaced by the default Security, unless
@@ -322,7 +325,7 @@ void requirements_resolve(
 			if (x->stands_in && x->security != y->security)
 				name_refuse(r, x);
 			else if (!x->stands_in && !y->stands_in)
-				shared_header_warn(r, x, y);
+				shared_header_refuse(r, s, x, y);
 		}
 }
 

@@ -26,7 +26,7 @@ void requirements_resolve(
 
 /* Reports only the warnings of requirements_resolve that need no Security to exist. */
 void requirements_check(
-	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s);
+	struct reader *r, const struct toolkit_inputs *in, struct model_security *s);
 
 /* Writes the operation's requirements into `to`. to->issuers and to->schemes must already be set,
  * and hold indexes into the arrays `issuers` and `schemes`. */

@@ -3,12 +3,10 @@
  * keeps the others apart. */
 #include "compiler/compile/rivals.h"
 
-#include "compiler/lint/bypass.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/last_slash.h"
-#include "compiler/route/loss.h"
 #include "compiler/route/put.h"
 #include "compiler/route/wider.h"
 #include "compiler/setting/backend_path.h"
@@ -112,6 +110,13 @@ static unsigned int methods_withheld(
 	return methods;
 }
 
+/* Returns the template below the prefix of a backend's URL, in lower case. */
+static const char *template_join(struct arena *a, const char *prefix, const char *template)
+{
+	return str_lower(a,
+		arena_printf(a, "%s%s", prefix, *prefix && str_eq(template, "/") ? "" : template));
+}
+
 static struct backend_route *route_add(
 	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
 {
@@ -133,9 +138,7 @@ static struct backend_route *route_add(
 		r->keys = operation_backend_keys(
 			m, op ? op : &(struct model_operation){ .production = m->production });
 	route_locate(s->a, op && op->production ? op->production : m->production, r);
-	if (*r->prefix && str_eq(template, "/"))
-		template = "";
-	r->path.template = str_lower(s->a, arena_printf(s->a, "%s%s", r->prefix, template));
+	r->path.template = template_join(s->a, r->prefix, template);
 	for (struct span left = span_of(r->path.template); left.n > 0;)
 		vec_add(s->a, &r->stems, stem_intern(s, segment_cut(&left)));
 	if (p->spanning && !moved)
@@ -210,7 +213,8 @@ static size_t routes_mark_moved(struct search *s)
  * at the backend's path to which the next wider route would have sent its calls. */
 static void closed_routes_add(struct search *s, struct model *m)
 {
-	const struct vec pairs = wider_pairs(m);
+	const struct path_index index = path_index_build(m);
+	const struct vec pairs = wider_pairs(m, &index);
 
 	vec_foreach (const struct wider_pair *, pair, &pairs) {
 		const struct model_operation *closed = pair->narrow, *wide = pair->wide;
@@ -218,8 +222,8 @@ static void closed_routes_add(struct search *s, struct model *m)
 				      !closed->contract.backend_path &&
 				      !wide->contract.backend_path;
 
-		if (!operation_is_closed(closed) || operation_is_closed(wide) || is_there ||
-			operation_adds_slash(m, closed))
+		if (!pair->is_next || !operation_is_closed(closed) || operation_is_closed(wide) ||
+			is_there || operation_adds_slash(m, closed))
 			continue;
 		/* Thousands of documented paths may each share a few calls with a route. */
 		if (!wide->route && !template_covers(wide->template, closed->template))
@@ -332,31 +336,6 @@ static bool root_decides_by_operation(const struct model *m)
 	return m->contract.authorization || m->hooks.request;
 }
 
-/* Reports a guard that all calls of `own` bypass. An operation that is not moved has its declared
- * path, and another host may be another service, so those only get a note. */
-static void certain_loss_report(const struct backend_route *own, const struct backend_route *other,
-	const struct guard_pair *pair, const struct guard *lost)
-{
-	struct reader *r = &own->model->reader;
-	const char *route = arena_printf(
-		r->a, "%s %.200s", method_name(other->op->method), other->op->template);
-	struct bypass b;
-
-	if (own->move != MOVE_NONE && str_eq(own->authority, other->authority) &&
-		bypass_find(pair, &b))
-		reader_refuse(r, "GuardDropped", own->op->place,
-			"would bypass %s of %s, whose path it has at the backend; %s", b.guard,
-			route, b.remedy);
-	else
-		reader_note(r, own->op->place,
-			arena_printf(r->a,
-				"lacks %s of %s, and has a matching path at the backend; check %s",
-				lost->find_lacking(pair), route,
-				route_has_backend_path(own) || route_has_backend_path(other)
-					? "backendPath"
-					: "the paths in their backends' URLs"));
-}
-
 /* Returns whether the gateway must refuse the calls of `own` that reach `other`. It does not if all
  * of them do. */
 static bool pair_check(
@@ -366,12 +345,14 @@ static bool pair_check(
 		return !route_always_reaches(own, other);
 	const struct guard_pair pair = { other->model, own->model, other->op, own->op,
 		s->settings };
-	const struct guard *lost = guard_find_weakened(&pair);
+	/* An operation that is not moved has its declared path, and another host may be another
+	 * service. */
+	const bool is_certain = own->move != MOVE_NONE && str_eq(own->authority, other->authority);
 
 	if (!route_always_reaches(own, other))
-		return lost || root_decides_by_operation(other->model);
-	if (lost)
-		certain_loss_report(own, other, &pair, lost);
+		return guard_find_weakened(&pair) || other->op->contract.is_refused ||
+		       root_decides_by_operation(other->model);
+	pair_judge(&pair, is_certain ? RELATION_MOVED : RELATION_MAYBE_MOVED);
 	return false;
 }
 
@@ -394,17 +375,8 @@ static bool pair_is_separated(
 	return false;
 }
 
-/* Warns if `own` offers all that a stricter route or operation does. */
-static void alias_check(const struct backend_route *own, const struct backend_route *other,
-	const struct guard_pair *pair)
-{
-	if (!operation_is_closed(pair->strict) &&
-		template_covers(own->path.template, other->path.template))
-		loss_warn_alias(pair);
-}
-
-/* Warns if a route has a documented path at the backend, and further ones. route/check.h refuses
- * the same for the callers' paths. */
+/* Refuses a route that has a documented path at the backend, and further ones. route/check.h
+ * refuses the same for the callers' paths. */
 static void omitted_paths_check(const struct backend_route *own, const struct backend_route *other)
 {
 	struct reader *r = &own->model->reader;
@@ -415,9 +387,11 @@ static void omitted_paths_check(const struct backend_route *own, const struct ba
 		template_covers(other->path.template, own->path.template) ||
 		!backend_keys_overlap(&own->keys, &other->keys))
 		return;
-	reader_warn(r, "InvalidRoute", place_get(r, own->op->place, "path"),
-		"leads to %.200s at the document's backend, and so publishes the paths there that the document omits; write a narrower backendPath, such as /static/*, or other backends, or add undocumented: true if you want that",
+	reader_refuse_edit(r, "InvalidRoute", place_get(r, own->op->place, "path"),
+		"the gateway refuses the calls of this route",
+		"leads to %.200s at the document's backend, and so would publish the paths there that the document omits; write a narrower backendPath, such as /static/*, or other backends, or add undocumented: true if you want that",
 		own->path.template);
+	operation_refuse(own->model, own->op);
 }
 
 static bool level_refuses(enum validation_level level, bool default_refuses)
@@ -465,28 +439,27 @@ static bool listed_pair_check(
 	const bool has_method = own->methods & other->methods;
 
 	if (!route_always_reaches(own, other)) {
-		if (loss_find(&pair) || (has_method && root_decides_by_operation(other->model)))
+		if (pair_loses_access(&pair) ||
+			(has_method && root_decides_by_operation(other->model)))
 			return true;
 		if (has_method && pair_avoids_document(&pair))
 			return true;
 		if (own->op->route && has_method &&
 			templates_overlap(own->path.template, other->path.template) &&
 			!pair_is_intercepted(own, other))
-			loss_warn(&pair, "whose path at the backend some of its calls reach");
+			pair_judge(&pair, RELATION_OVERLAPPING);
 		return false;
 	}
 	if (!has_method)
 		return false;
-	if (!own->op->route && !other->is_implied) {
-		alias_check(own, other, &pair);
+	/* Such an operation offers all that the other one does. */
+	if (!operation_is_closed(strict) &&
+		template_covers(own->path.template, other->path.template))
+		pair_judge(&pair, RELATION_ALIAS);
+	else if (!own->op->route && !other->is_implied)
 		return pair_check(s, own, other);
-	}
-	if (pair_is_separated(s, own, other))
-		return false;
-	if (other->is_implied)
-		loss_warn_access(&pair, "whose path at the backend all its calls reach");
-	else if (loss_report(&pair, "whose path at the backend all its calls reach"))
-		alias_check(own, other, &pair);
+	else if (!pair_is_separated(s, own, other))
+		pair_judge(&pair, other->is_implied ? RELATION_BELOW_CLOSED : RELATION_BELOW);
 	return false;
 }
 
@@ -496,6 +469,20 @@ static bool paths_contain(const struct vec *paths, const struct contract_path *w
 		if (p->spanning == wanted->spanning && str_eq(p->template, wanted->template))
 			return true;
 	return false;
+}
+
+/* Adds the backend's paths for the calls of operation_refuse_part, so that the gateway refuses them
+ * in every spelling. */
+static void refused_paths_add(struct arena *a, const struct backend_route *own, struct vec *rivals)
+{
+	vec_foreach (const char *, template, &own->op->refused_templates) {
+		struct contract_path *path = arena_alloc(a, sizeof(*path));
+
+		path->template =
+			template_join(a, own->prefix, backend_template_below(a, own->op, template));
+		if (!paths_contain(rivals, path))
+			vec_add(a, rivals, path);
+	}
 }
 
 /* Returns the rivals of a route, or NULL if it has none. */
@@ -519,6 +506,7 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 		if (is_listed || pair_check(s, own, other))
 			vec_add(s->a, &found, &other->path);
 	}
+	refused_paths_add(s->a, own, &found);
 	if (found.n == 0)
 		return NULL;
 	struct backend_rivals *rivals = arena_alloc(s->a, sizeof(*rivals));
@@ -551,7 +539,7 @@ void rivals_find(
 	bool is_needed = false;
 
 	vec_foreach (const struct model *, m, models)
-		is_needed |= model_may_move_operations(m);
+		is_needed |= model_may_move_operations(m) || m->n_refused > 0;
 	if (!is_needed)
 		return;
 	vec_foreach (struct model *, m, models)

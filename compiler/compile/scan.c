@@ -238,7 +238,7 @@ void toolkit_check_inputs(
 	vec_foreach (struct model *, m, &models) {
 		const struct vec lists = model_security_lists(a, m, true);
 
-		vec_foreach (const struct model_security *, s, &lists)
+		vec_foreach (struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
 		widened_access_warn(in, m);
 		credential_places_warn(in, m);

@@ -68,7 +68,6 @@ static bool look_up(
 			"there is no script \"%.200s\"; put it into a ConfigMap of spec.definition.hooks, or "
 			"write the script itself here",
 			s->text);
-	k->is_named[d - k->in->scripts] = true;
 	*ret_name = arena_printf(k->a, "script \"%.200s\"", d->name);
 	s->text = arena_dupn(k->a, d->text, d->n);
 	return strlen(s->text) == d->n || reader_refuse(r, "InvalidHook", s->place,
@@ -86,12 +85,22 @@ static bool compiles(struct hook_compiler *k, const char *text, struct err *err)
 	return hooks_add(k->box, text, strlen(text), err);
 }
 
+static void script_mark_named(struct hook_compiler *k, const struct model_script *s)
+{
+	const struct toolkit_document *d =
+		s && is_name(s->text) ? script_named(k->in, s->text) : NULL;
+
+	if (d)
+		k->is_named[d - k->in->scripts] = true;
+}
+
 static void check(struct hook_compiler *k, struct reader *r, struct model_script *s)
 {
 	const char *name;
 	struct err err;
 	size_t bytes;
 
+	script_mark_named(k, s);
 	if (!s || (k->skips_names && is_name(s->text)) || !look_up(k, r, s, &name))
 		return;
 	if (strlen(s->text) > SCRIPT_MAX_BYTES)
@@ -110,22 +119,28 @@ static void check_all(struct hook_compiler *k, const struct vec *models)
 	vec_foreach (struct model *, m, models) {
 		check(k, &m->reader, m->hooks.request);
 		check(k, &m->reader, m->hooks.response);
-		vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_path *, p, &m->paths) {
 			vec_foreach (const struct model_operation *, op, &p->operations) {
 				check(k, &m->reader, op->hooks.request);
 				check(k, &m->reader, op->hooks.response);
 			}
+			vec_foreach (const struct model_operation *, op, &p->hidden_operations) {
+				script_mark_named(k, op->hooks.request);
+				script_mark_named(k, op->hooks.response);
+			}
+		}
 	}
 }
 
-static void unnamed_warn(const struct hook_compiler *k, struct reader *whole)
+static void unnamed_refuse(const struct hook_compiler *k, struct reader *whole)
 {
 	if (whole->diagnostics->errors > 0)
 		return; /* an unreadable document may name them */
 	for (size_t i = 0; i < k->in->n_scripts; i++)
 		if (!k->is_named[i])
-			reader_warn(whole, "HookNotUsed",
+			reader_refuse_edit(whole, "HookNotUsed",
 				(struct place){ .path = k->in->scripts[i].name },
+				"calls pass without it",
 				"never runs, because no document names this script; name it in x-apim-request-hook or "
 				"x-apim-response-hook, or remove it");
 }
@@ -182,7 +197,7 @@ struct contract_scripts scripts_compile(
 
 	check_all(&k, models);
 	hooks_free(k.box);
-	unnamed_warn(&k, whole);
+	unnamed_refuse(&k, whole);
 	number(&k, &ret);
 	check_bounds(whole, &ret);
 	return ret;
@@ -195,7 +210,7 @@ void scripts_check(struct reader *whole, const struct vec *models, const struct 
 
 	widest.settings.hook_kilobytes = SCRIPT_MAX_KILOBYTES;
 	check_all(&k, models);
-	unnamed_warn(&k, whole);
+	unnamed_refuse(&k, whole);
 	hooks_free(k.box);
 }
 

@@ -423,6 +423,17 @@ static struct vec models_read(
 	return models;
 }
 
+/* The old version may have errors that only edits get, and the new one may be their remedy. */
+static const struct toolkit_inputs *inputs_accepted(
+	struct arena *a, const struct toolkit_inputs *in)
+{
+	struct toolkit_inputs *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = *in;
+	copy->is_accepted_revision = true;
+	return copy;
+}
+
 /* Finds the new version of a document by its base path, or else by its title. */
 static struct model *successor_find(const struct model *old, const struct vec *models)
 {
@@ -438,7 +449,8 @@ static struct model *successor_find(const struct model *old, const struct vec *m
 void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret, struct vec *ret_broken)
 {
-	const struct vec olds = models_read(a, before, ret), news = models_read(a, after, ret);
+	const struct vec olds = models_read(a, inputs_accepted(a, before), ret);
+	const struct vec news = models_read(a, after, ret);
 	struct diff d = { .a = a, .before = before, .after = after };
 
 	if (ret->errors > 0)
@@ -462,7 +474,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 void toolkit_diff_release(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, size_t max_bytes, struct toolkit_diagnostics *ret)
 {
-	struct model *old = openapi_read(a, before->documents, before, ret);
+	struct model *old = openapi_read(a, before->documents, inputs_accepted(a, before), ret);
 	struct model *fresh = openapi_read(a, after->documents, after, ret);
 	struct diff d = { .a = a, .before = before, .after = after };
 	const bool are_valid = old && fresh && ret->errors == 0;

@@ -2,7 +2,7 @@
 #include "compiler/diff/lost_guard.h"
 
 #include "compiler/document/openapi.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/lint/guard_pair.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/route/undocumented.h"
 #include "lib/base/arena.h"
@@ -83,85 +83,15 @@ static bool guard_belongs_to_service(const struct change *c, const struct guard 
 
 /* ---- the comparison ---- */
 
-static bool operation_has_rule(const struct model_operation *op, const struct model_rule *wanted)
-{
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (rule->place.at == wanted->place.at)
-			return true;
-	return false;
-}
-
-/* Names the rule that the operation has left or entered. Returns "" if an overlay is the cause. */
-static const char *cause_text(const struct change *c, const struct guard *g)
-{
-	const struct model_rule *old = guard_find_rule(c->old, g->field, g->member);
-	const struct model_rule *fresh = guard_find_rule(c->fresh, g->field, g->member);
-
-	if (c->old->method != c->fresh->method)
-		return ", because it is declared now, and no longer has the guards of GET";
-	if (old && !operation_has_rule(c->fresh, old))
-		return arena_printf(c->a, ", because the rule for \"%.100s\" no longer matches it",
-			json_get_str(old->place.at, "match"));
-	if (fresh && !operation_has_rule(c->old, fresh))
-		return arena_printf(c->a, ", because the rule for \"%.100s\" now matches it",
-			json_get_str(fresh->place.at, "match"));
-	return "";
-}
-
-/* Suggests the `match` for a rule that keeps the guard. */
-static const char *new_match_text(const struct change *c)
-{
-	const char *tag = json_str(json_first(c->fresh->tags));
-
-	if (c->old->method != c->fresh->method)
-		return "the new HEAD";
-	if (tag && !json_has_str(c->old->tags, tag))
-		return arena_printf(c->a, "the new tag \"%.100s\"", tag);
-	return "its new tag or operationId";
-}
-
-/* Says how to keep the guard, and how to accept its loss. Overlays apply to both releases, so an
- * action that treats both alike accepts the change. */
-static const char *remedy_text(const struct change *c, const struct guard *g, const char *route)
-{
-	if (g->field && c->old->method != c->fresh->method)
-		return arena_printf(c->a,
-			"at the end of spec.operations, add an optional rule that sets %s%s%s for \"%s\"",
-			g->field, g->member ? "." : "", g->member ? g->member : "", route);
-	if (g->field)
-		return arena_printf(c->a,
-			"at the end of spec.operations, add a rule for %s, "
-			"or accept the change with a rule that sets %s%s%s for \"%s\"",
-			new_match_text(c), g->field, g->member ? "." : "",
-			g->member ? g->member : "", route);
-	/* A tier has two spellings. */
-	const char *key =
-		str_ends(g->key, "-tier") && c->old->tier.name ? c->old->tier.place.key : g->key;
-
-	return arena_printf(c->a,
-		"adapt the overlay's target to %s, or accept the change with a last action "
-		"that sets or removes $.paths['%.200s'].%s['%s']",
-		new_match_text(c), json_key(c->old->item.at), json_key(c->old->place.at), key);
-}
-
 static void guards_compare(const struct change *c, struct reader *report)
 {
 	const struct guard_pair pair = { c->before->model, c->after->model, c->old, c->fresh,
 		&c->after->in->settings };
+	const struct guard *lost = pair_next_error(&pair, RELATION_RELEASE, NULL);
 
-	for (const struct guard *g = NULL; (g = guard_next_weakened(&pair, g));) {
-		const struct model_rule *rule = guard_find_rule(c->fresh, g->field, g->member);
-		const bool is_accepted = rule && rule->shape;
-
-		if (is_accepted || guard_belongs_to_service(c, g))
-			continue;
-		const char *route = arena_printf(
-			c->a, "%s %.200s", method_name(c->fresh->method), c->fresh->template);
-
-		reader_refuse(report, "GuardDropped", (struct place){ .path = route },
-			"would %s%s; %s", g->effect, cause_text(c, g), remedy_text(c, g, route));
-		return;
-	}
+	while (lost && guard_belongs_to_service(c, lost))
+		lost = pair_next_error(&pair, RELATION_RELEASE, lost);
+	(void)pair_refuse_change(&pair, RELATION_RELEASE, lost, report);
 }
 
 /* Returns the method of the operation that gets such calls. GET serves HEAD unless the path has

@@ -35,6 +35,7 @@ bool release_read(struct arena *a, const struct toolkit_inputs *in, struct relea
 	struct toolkit_diagnostics found = { 0 };
 	struct toolkit_inputs settled = *in;
 
+	settled.is_accepted_revision = true; /* it is only compared here */
 	settled.fields = defaults_settle(a, in, &(struct vec){ 0 });
 	for (size_t i = 0; i < in->n_documents; i++) {
 		struct model *m = openapi_read(a, &in->documents[i], &settled, &found);

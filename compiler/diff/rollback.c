@@ -3,8 +3,7 @@
 #include <string.h>
 
 #include "compiler/diff/release.h"
-#include "compiler/lint/bypass.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/lint/guard_pair.h"
 #include "compiler/route/undocumented.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
@@ -19,14 +18,6 @@ static bool release_matches_rule(const struct release *r, size_t rule)
 {
 	vec_foreach (const struct model *, m, &r->models)
 		if (((const struct model_rule *)m->rules.at[rule])->operations.n > 0)
-			return true;
-	return false;
-}
-
-static bool operation_has_rule(const struct routed_operation *o, size_t rule)
-{
-	vec_foreach (const struct model_rule *, own, &o->op->rules)
-		if (own == o->model->rules.at[rule])
 			return true;
 	return false;
 }
@@ -95,7 +86,7 @@ static const char *routing_objection(
 	struct arena *a, const struct release *target, const struct release *newest, size_t rule)
 {
 	vec_foreach (const struct routed_operation *, ruled, &newest->operations) {
-		if (!operation_has_rule(ruled, rule))
+		if (!operation_has_rule(ruled->op, ruled->model->rules.at[rule]))
 			continue;
 		vec_foreach (const struct routed_operation *, old, &target->operations)
 			if (operation_may_take_calls(old, ruled))
@@ -158,12 +149,9 @@ static bool rule_is_kept(const struct routed_operation *fresh, const struct rout
 {
 	const struct guard_pair pair = pair_of(fresh, old, settings);
 	struct reader report = { .a = old->model->reader.a, .diagnostics = ret, .document = "" };
-	struct bypass b;
 
-	return !bypass_find(&pair, &b) ||
-	       reader_refuse(&report, "GuardDropped", (struct place){ .path = "spec.rollbackTo" },
-		       "%s of the earlier image would bypass %s of %s; %s", old->name, b.guard,
-		       fresh->name, b.remedy);
+	return pair_refuse_change(
+		&pair, RELATION_ROLLBACK, pair_next_error(&pair, RELATION_ROLLBACK, NULL), &report);
 }
 
 /* Checks the operations that would get the calls of the newest release's. A rule can match in both

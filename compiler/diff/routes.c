@@ -1,8 +1,8 @@
 /* An "heir" is an operation of the new version that gets calls of a removed one. */
 #include "compiler/diff/routes.h"
 
+#include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/loss.h"
 #include "compiler/route/put.h"
 #include "compiler/route/undocumented.h"
 #include "gateway/core/http/route.h"
@@ -38,14 +38,11 @@ static const struct model_operation *heir_in(
 static bool loss_is_reported(
 	struct diff *d, const struct model_operation *old, const struct model_operation *heir)
 {
-	const char *lost = loss_find(&(struct guard_pair){
-		d->old_model, d->fresh_model, old, heir, &d->after->settings });
+	const struct guard_pair pair = { d->old_model, d->fresh_model, old, heir,
+		&d->after->settings };
 
-	if (lost)
-		reader_refuse(d->old, "GuardDropped", old->place,
-			"%s was removed, so its calls go to %s, which lacks %s; to keep callers out, keep it with hidden: true",
-			operation_describe(d->a, old), operation_describe(d->a, heir), lost);
-	return lost != NULL;
+	return !pair_refuse_change(
+		&pair, RELATION_HEIR, pair_next_error(&pair, RELATION_HEIR, NULL), d->old);
 }
 
 bool diff_report_weaker_heir(

@@ -72,24 +72,30 @@ bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
 	return d->root != NULL;
 }
 
-static size_t diagnostics_copy(struct reader *r, const struct vec *list)
+/* Overlays are applied before it is known whether the revision is an edit, so their errors for
+ * edits arrive as warnings. */
+static void diagnostics_copy(struct reader *r, const struct vec *list)
 {
+	struct toolkit_diagnostics *to = r->diagnostics;
+
 	vec_foreach (const struct toolkit_diagnostic *, d, list) {
 		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
 
 		*copy = *d;
 		copy->document = r->document;
-		vec_add(r->a, &r->diagnostics->list, copy);
+		if (d->refuses_edits && !r->is_accepted_revision)
+			copy->severity = TOOLKIT_ERROR;
+		*(copy->severity == TOOLKIT_ERROR ? &to->errors : &to->warnings) += 1;
+		vec_add(r->a, &to->list, copy);
 	}
-	return list->n;
 }
 
 bool openapi_parse(struct reader *r, struct toolkit_document *d)
 {
 	struct err err;
 
-	r->diagnostics->errors += diagnostics_copy(r, &d->errors);
-	r->diagnostics->warnings += diagnostics_copy(r, &d->warnings);
+	diagnostics_copy(r, &d->errors);
+	diagnostics_copy(r, &d->warnings);
 	if (d->errors.n > 0)
 		return false;
 	if (toolkit_parse(r->a, d, &err)) {
@@ -328,7 +334,6 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	dropped_backends_warn(m);
 	key_locations_choose(m);
 	sign_in_check(m);
-	guards_check_wildcards(m);
 	removed_hide(m);
 	backend_paths_check(m);
 	grpc_check_base_path(m);
@@ -338,5 +343,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	references_check(resources_index(r), NULL, root.at);
 	misplaced_check_fields(m, root);
 	root_check_fields(r, root);
+	if (r->n_ignored_guards > 0)
+		model_refuse_all(m);
 	return m;
 }

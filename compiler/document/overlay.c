@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "compiler/document/openapi.h"
+#include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/overlay/action.h"
 #include "compiler/overlay/jsonpath.h"
@@ -193,6 +194,37 @@ static bool value_has_multi_segment(const struct json *v)
 	return false;
 }
 
+/* Returns whether the target is a literal path or operation, such as $.paths['/debug'].get. */
+static bool target_names_operations(const struct jsonpath *target)
+{
+	static const struct reader newest = { .has_query = true };
+	const char *method = jsonpath_name_at(target, 2);
+
+	if (!str_eq(jsonpath_name_at(target, 0), "paths") || !jsonpath_name_at(target, 1))
+		return false;
+	return !method ||
+	       (model_method_of(&newest, method) != METHOD_OTHER && !jsonpath_name_at(target, 3));
+}
+
+/* A removal that misses its path or operation would publish it under its new name. */
+static void unused_action_report(const struct overlay_action *action)
+{
+	struct reader r = *action->overlay;
+	const struct place target = place_get(&r, action->place, "target");
+
+	if (json_is_true(json_get(action->place.at, "x-optional")))
+		return;
+	r.only_warns = true; /* openapi_parse makes it an error for an edit */
+	if (action->removes && target_names_operations(action->target))
+		reader_refuse_edit(&r, "OverlayUnused", target, "",
+			"%.200s selects nothing, so a renamed operation would be published; correct the target, or add x-optional: true to the action if only some releases have it",
+			json_str(target.at));
+	else
+		reader_warn(&r, "OverlayUnused", target,
+			"%.200s selects nothing; correct it, or remove the action",
+			json_str(target.at));
+}
+
 /* Applies an action to the document with the index `only`, or to all for SIZE_MAX. Returns false if
  * the budget is exhausted. */
 static bool action_run(struct overlay_state *state, struct reader *r, struct place p, size_t only)
@@ -223,9 +255,7 @@ static bool action_run(struct overlay_state *state, struct reader *r, struct pla
 			return false;
 	}
 	if (n_selected == 0)
-		reader_warn(r, "OverlayUnused", place_get(r, p, "target"),
-			"%.200s selects nothing; correct it, or remove the action",
-			json_get_str(p.at, "target"));
+		unused_action_report(&action);
 	return true;
 }
 

@@ -182,6 +182,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	const struct item *item, struct place p, enum method method)
 {
 	struct model_operation *op = arena_alloc(r->a, sizeof(*op));
+	const size_t n_ignored_guards = r->n_ignored_guards;
 
 	if (!json_is_object(p.at)) {
 		reader_refuse(r, "InvalidDocument", p, "%s, expected an operation (an object)",
@@ -208,6 +209,9 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	security_warning_check(m, op);
 	misplaced_check_fields(m, p);
 	operation_check_fields(r, p);
+	if (r->n_ignored_guards > n_ignored_guards)
+		operation_refuse(m, op);
+	r->n_ignored_guards = n_ignored_guards;
 }
 
 static void check_other(struct reader *r, struct place p)
@@ -220,7 +224,7 @@ static void check_other(struct reader *r, struct place p)
 		reader_warn(r, "NotSupported", p,
 			"is ignored, so its calls are not routed; write an operation for each method, such as get and post");
 	if (str_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
-		misplaced_warn(r, p))
+		misplaced_report(r, p) || field_refuse_misspelt_security(r, p))
 		return;
 	if (str_eq(key, "trace"))
 		reader_warn(r, "NotSupported", p,
@@ -313,6 +317,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 {
 	struct model_path *path = arena_alloc(r->a, sizeof(*path));
 	struct item item = { .path = path };
+	const size_t n_ignored_guards = r->n_ignored_guards;
 
 	if (!read_template(r, p, json_key(p.at), path))
 		return;
@@ -342,6 +347,10 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	extensions_read(m, NULL, item.place, EXTENSION_AT_PATH);
 	endpoint_check_servers(r, item.place);
 	misplaced_check_below(r, item.place);
+	if (r->n_ignored_guards > n_ignored_guards)
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			operation_refuse(m, op);
+	r->n_ignored_guards = n_ignored_guards;
 	if (path->operations.n == 0)
 		return;
 	vec_add(r->a, &m->paths, path);
@@ -469,7 +478,7 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 		if (!str_starts(json_key(v), "x-"))
 			read_item(r, m, &inherited, place_member(r, paths, v));
 		else
-			(void)misplaced_warn(r, place_member(r, paths, v));
+			(void)misplaced_report(r, place_member(r, paths, v));
 	route_list_parse(m);
 	vec_foreach (struct model_route *, route, &m->routes)
 		route_add(m, &inherited, route);

@@ -295,16 +295,41 @@ static const char *tier_lacking(const struct guard_pair *p)
 	return named(p, "throttling tier", tier);
 }
 
-/* Compares the request headers if a rule changes those of either operation. */
-static const char *request_header_lacking(const struct guard_pair *p)
+/* Compares one kind of rules for request headers, if a rule changes those of either operation. */
+static const char *header_lacking(const struct guard_pair *p, unsigned int kind)
 {
-	if (!headers_are_changed_by_rule(p->strict_model, p->strict) &&
-		!headers_are_changed_by_rule(p->lax_model, p->lax))
+	const struct header_rules *all = p->strict->contract.traffic->request_headers;
+
+	if (!all || (!headers_are_changed_by_rule(p->strict_model, p->strict) &&
+			    !headers_are_changed_by_rule(p->lax_model, p->lax)))
 		return NULL;
-	const char *name = header_rules_find_lacking(p->strict->contract.traffic->request_headers,
-		p->lax->contract.traffic->request_headers);
+	struct header_rules needed = *all;
+
+	if (kind != GUARD_OF_CLAIM_HEADER)
+		needed.n_from_claims = 0;
+	if (kind != GUARD_OF_REMOVED_HEADER)
+		needed.remove.n = 0;
+	if (kind != GUARD_OF_HEADER)
+		needed.n_set = needed.n_from_request = 0;
+	const char *name =
+		header_rules_find_lacking(&needed, p->lax->contract.traffic->request_headers);
 
 	return name ? named(p, "rule for the request header", name) : NULL;
+}
+
+static const char *claim_header_lacking(const struct guard_pair *p)
+{
+	return header_lacking(p, GUARD_OF_CLAIM_HEADER);
+}
+
+static const char *removed_header_lacking(const struct guard_pair *p)
+{
+	return header_lacking(p, GUARD_OF_REMOVED_HEADER);
+}
+
+static const char *other_header_lacking(const struct guard_pair *p)
+{
+	return header_lacking(p, GUARD_OF_HEADER);
 }
 
 static const char *body_size_lacking(const struct guard_pair *p)
@@ -393,36 +418,40 @@ static const struct guard_advice set_scopes = { "scopes", "[SCOPE]", "[]" };
 static const struct guard_advice set_claims = { "claims", "{NAME: [VALUE]}", "{}" };
 static const struct guard_advice set_ranges = { "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" };
 static const struct guard_advice set_respond = { "respond", "{status: STATUS}", "{}" };
-static const struct guard_advice set_headers = { "headers", "{request: {…}}", "{}" };
+static const struct guard_advice set_headers = { "headers", "{request: {…}}", "{request: {}}" };
 static const struct guard_advice set_cors = { "cors", "{allowOrigins: [ORIGIN]}", "{allowOrigins: [ORIGIN], allowCredentials: true}" };
 static const struct guard_advice set_limits = { "rateLimits", "[NAME]", "[]" };
+static const struct guard_advice set_body_size = { "maxBodySize", "SIZE", "LARGER_SIZE" };
+static const struct guard_advice set_validation = { "validation", NULL, "{requests: none}" };
 
 static const struct guard guards[] = {
-	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_CLOSES | GUARD_WARNS, .field = "hidden", .advice = &set_hidden },
-	{ credentials_lacking, "need no credentials", CREDENTIALS | GUARD_WARNS, .field = "open", .binding = "security", .advice = &set_open },
+	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_CLOSES, .field = "hidden", .advice = &set_hidden },
+	{ credentials_lacking, "need no credentials", CREDENTIALS, .field = "open", .binding = "security", .advice = &set_open },
 	{ credentials_replaced, "accept a sign-in instead of credentials", CREDENTIALS, .field = "signIn", .binding = "security", .advice = &set_sign_in },
 	{ sign_in_lacking, "no longer require a sign-in", ACCESS, .field = "signIn", .advice = &set_sign_in },
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
-	{ named_scope_lacking, "lose a required scope", CREDENTIALS | GUARD_WARNS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
+	{ named_scope_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
 	{ scopes_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
-	{ securities_lacking, "accept other credentials", CREDENTIALS | GUARD_WARNS, .field = "security", .binding = "security", .advice = &set_security },
-	{ own_ranges_lacking, "admit other addresses", ACCESS | GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_ranges },
-	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_CLOSES | GUARD_WARNS, .field = "respond", .binding = "respond", .advice = &set_respond },
-	{ request_header_lacking, "lose a rule for a request header", GUARD_WARNS, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
+	{ securities_lacking, "accept other credentials", CREDENTIALS, .field = "security", .binding = "security", .advice = &set_security },
+	{ own_ranges_lacking, "admit other addresses", ACCESS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_ranges },
+	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_CLOSES, .field = "respond", .binding = "respond", .advice = &set_respond },
+	{ claim_header_lacking, "lose a rule for a request header", GUARD_OF_CLAIM_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
+	{ removed_header_lacking, "lose a rule for a request header", GUARD_OF_REMOVED_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
+	{ other_header_lacking, "lose a rule for a request header", GUARD_OF_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
 	{ scheme_lacking, "accept other credentials", CREDENTIALS | GUARD_IN_SECURITY, .key = "security", .advice = &set_security },
-	{ claim_lacking, "admit callers with other claims", CREDENTIALS | GUARD_WARNS, .field = "claims", .advice = &set_claims },
+	{ claim_lacking, "admit callers with other claims", CREDENTIALS, .field = "claims", .advice = &set_claims },
 	{ further_credentials_lacking, "need only a client certificate", CREDENTIALS, .key = "x-wso2-application-security", .binding = "security", .advice = &set_security },
-	{ cookie_origins_lacking, "accept cookies from other origins", ACCESS | GUARD_WARNS, .field = "cors", .advice = &set_cors },
+	{ cookie_origins_lacking, "accept cookies from other origins", ACCESS, .field = "cors", .advice = &set_cors },
 	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
 	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
 	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
-	{ limit_lacking, "lose a rate limit", GUARD_WARNS, .field = "rateLimits", .advice = &set_limits },
+	{ limit_lacking, "lose a rate limit", GUARD_OF_RATE, .field = "rateLimits", .advice = &set_limits },
 	{ tier_lacking, "lose its throttling tier", .key = "x-wso2-throttling-tier" },
-	{ body_size_lacking, "accept larger bodies", GUARD_WARNS | GUARD_OF_BODY, .field = "maxBodySize" },
+	{ body_size_lacking, "accept larger bodies", GUARD_OF_INPUT | GUARD_OF_BODY, .field = "maxBodySize", .advice = &set_body_size },
 	{ request_validation_lacking, "accept invalid requests", .field = "validation", .member = "requests" },
 	{ response_validation_lacking, "return invalid responses", GUARD_OF_BODY, .field = "validation", .member = "responses" },
 	{ read_only_lacking, "accept read-only properties", GUARD_OF_BODY, .field = "validation", .member = "readOnly" },
-	{ body_schema_lacking, "accept any body", GUARD_WARNS | GUARD_IN_SCHEMA | GUARD_OF_BODY, .key = "requestBody" },
+	{ body_schema_lacking, "accept any body", GUARD_OF_INPUT | GUARD_IN_SCHEMA | GUARD_OF_BODY, .field = "validation", .member = "requests", .advice = &set_validation },
 	{ source_ranges_lacking, "admit other addresses", .key = "x-apim-source-ranges" },
 	{ certificate_lacking, "need no client certificate", .key = "x-wso2-mutual-ssl" },
 	{ service_lacking, "lose its authorization service", .key = "x-apim-authorization" },
@@ -433,6 +462,14 @@ static const struct guard guards[] = {
 const struct guard *guard_at(size_t i)
 {
 	return i < ARRAY_LEN(guards) ? &guards[i] : NULL;
+}
+
+const char *guard_lifting_line(struct arena *a, const char *field)
+{
+	for (const struct guard *g = guards; g < guards + ARRAY_LEN(guards); g++)
+		if (g->advice && str_eq(g->advice->field, field))
+			return arena_printf(a, "%s: %s", field, g->advice->exception);
+	return field;
 }
 
 const struct guard *guard_next_weakened(const struct guard_pair *pair, const struct guard *previous)
@@ -464,4 +501,25 @@ const struct model_rule *guard_find_rule(
 			setting_rule_rank(op, rule, field) == RULE_IN_ORDER)
 			last = rule;
 	return last;
+}
+
+/* Returns the field's value if the rule that decides it matches only this operation, or NULL. It
+ * counts the matches, because a gateway gets every `match` as a list of routes. */
+static const struct json *value_set_alone(
+	const struct model_operation *op, const char *field, const char *member)
+{
+	const struct model_rule *rule = guard_find_rule(op, field, member);
+
+	if (!rule || rule->is_for_all || rule->operations.n > 1 + op->twins.n)
+		return NULL;
+	return json_get(rule->place.at, field);
+}
+
+bool guard_is_set_alone(const struct model_operation *op, const char *field, const char *member)
+{
+	if (value_set_alone(op, field, member))
+		return true;
+	return str_eq(field, "security") &&
+	       (json_is_true(value_set_alone(op, "open", NULL)) ||
+		       json_is_true(value_set_alone(op, "signIn", NULL)));
 }

@@ -15,20 +15,22 @@ struct guard_pair {
 };
 
 enum guard_flag {
-	/* A wildcard without the guard gets a warning instead of a note. A new row for a released
-	 * setting must not have this flag, because a warning fails the pipelines that use --strict.
-	 */
-	GUARD_WARNS = 1 << 0,
-	GUARD_IN_SECURITY = 1 << 1, /* OpenAPI's `security` can declare it */
-	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */
-	GUARD_IS_SCOPE = 1 << 3,
-	GUARD_OF_BODY = 1 << 4, /* a HEAD, which has no bodies, does not need that of its GET */
+	GUARD_IN_SECURITY = 1 << 0, /* OpenAPI's `security` can declare it */
+	GUARD_IN_SCHEMA = 1 << 1,   /* it follows from the document's schemas */
+	GUARD_IS_SCOPE = 1 << 2,
+	GUARD_OF_BODY = 1 << 3, /* a HEAD, which has no bodies, does not need that of its GET */
 	/* It decides whether a call may reach the backend at all. A narrower route without it is
 	 * refused, and no call falls through to a route that lacks it. access_is_stricter
 	 * (gateway/core/contract/stricter.h) compares the same guards. */
-	GUARD_OF_ACCESS = 1 << 5,
-	GUARD_OF_CREDENTIALS = 1 << 6, /* a policy that closes an open operation may add it */
-	GUARD_CLOSES = 1 << 7,	       /* it keeps all calls from the backend */
+	GUARD_OF_ACCESS = 1 << 4,
+	GUARD_OF_CREDENTIALS = 1 << 5, /* a policy that closes an open operation may add it */
+	GUARD_CLOSES = 1 << 6,	       /* it keeps all calls from the backend */
+	/* lint/guard_pair.c judges the loss of a guard by GUARD_OF_ACCESS and the flags below. */
+	GUARD_OF_CLAIM_HEADER = 1 << 7,
+	GUARD_OF_REMOVED_HEADER = 1 << 8,
+	GUARD_OF_HEADER = 1 << 9, /* any other rule for a request header */
+	GUARD_OF_RATE = 1 << 10,
+	GUARD_OF_INPUT = 1 << 11, /* it limits the request's body */
 };
 
 /* How a route keeps a guard, or drops it on purpose. */
@@ -46,15 +48,18 @@ struct guard {
 	const char *field;  /* the field of a rule that sets the guard, or NULL */
 	const char *member; /* of that field, or NULL if the field applies as a whole */
 	const char *key;    /* if there is no field: the operation's key in the document */
-	/* The field of a rule that makes the guard an error to bypass (lint/bypass.h), or NULL. */
+	/* The field of a rule that makes the guard hold even where the path is the author's choice,
+	 * as with a documented operation's backendPath or a rollback. May be NULL. */
 	const char *binding;
-	/* NULL if a narrower route may lack the guard without a message. Otherwise that is an
-	 * error with GUARD_OF_ACCESS, and a warning without it. */
+	/* NULL if the loss of the guard gets no more than a note within one revision. */
 	const struct guard_advice *advice;
 };
 
 /* Returns row i of the table, or NULL after the last. */
 const struct guard *guard_at(size_t i);
+
+/* Returns the field with the value that lifts its guard, such as "scopes: []". */
+const char *guard_lifting_line(struct arena *a, const char *field);
 
 /* Returns the first guard of `strict` that `lax` lacks or has in a weaker form, or NULL. */
 const struct guard *guard_find_weakened(const struct guard_pair *pair);
@@ -67,5 +72,9 @@ const struct guard *guard_next_weakened(
  * NULL if there is no such rule. */
 const struct model_rule *guard_find_rule(
 	const struct model_operation *op, const char *field, const char *member);
+
+/* Returns whether a rule for this operation alone decides the field, which may be NULL. For
+ * `security`, a rule that opens the operation or requires a sign-in counts, too. */
+bool guard_is_set_alone(const struct model_operation *op, const char *field, const char *member);
 
 #endif

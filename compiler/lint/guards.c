@@ -1,121 +1,269 @@
-/* A guard can be lost in two ways, and this file has a section for each.
- *
- * A setting can have several sources ("origins"): an extension in the document, a field of the API,
- * and rules in spec.operations. The strongest replaces the others, with their guards.
- *
- * A wildcard path can bypass the guards of its "sibling", which has a parameter in place of the
- * wildcard. For example, /files/{name} requires a scope, but a request for /files/a/b matches only
- * the wildcard below /files, which requires none. */
 #include "compiler/lint/guards.h"
 
-#include <string.h>
-
-#include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/setting/merge.h"
-#include "compiler/setting/setting.h"
+#include "compiler/setting/security.h"
+#include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
-#include "lib/base/map.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* Returns a string of the JSON list `needed` that the list `present` lacks, or NULL. */
-static const char *entry_lacking(
-	struct arena *a, const struct json *needed, const struct json *present)
-{
-	const struct vec needed_texts = json_texts(a, needed);
-	const struct vec present_texts = json_texts(a, present);
+/* How many operations the stronger source has, compared with the weaker one. */
+enum reach {
+	REACH_NARROWER, /* its value is deliberate */
+	REACH_EQUAL,	/* its value is deliberate for the members that it names */
+	REACH_WIDER,	/* its author may not have thought of the weaker source */
+};
 
-	vec_foreach (const char *, text, &needed_texts)
-		if (!vec_has_str(&present_texts, text))
-			return text;
+/* The source `strong` has replaced the whole value at `weak`. */
+struct replacement {
+	struct model *m;
+	const struct model_operation *op; /* NULL at the root */
+	const struct setting_row *row;
+	struct place weak;
+	const struct setting_origin *strong;
+	enum reach reach;
+};
+
+/* ---- values ---- */
+
+/* Returns whether a list has the entry. A single value counts as a list of one. */
+static bool list_has(const struct json *list, const struct json *entry)
+{
+	json_foreach (v, list)
+		if (json_equal(v, entry))
+			return true;
+	return json_equal(list, entry);
+}
+
+/* Returns an entry of the list `needed` that the list `present` lacks, or NULL. */
+static const struct json *entry_find_lacking(const struct json *needed, const struct json *present)
+{
+	if (!json_is_array(needed))
+		return needed && !list_has(present, needed) ? needed : NULL;
+	json_foreach (v, needed)
+		if (!list_has(present, v))
+			return v;
 	return NULL;
 }
 
-/* ---- sources ---- */
-
-/* Returns how many operations a source of a setting applies to: SIZE_MAX for a field or rule that
- * covers the whole API, and 1 for an extension in the document. */
-static size_t origin_width(const struct setting_origin *o)
+bool guards_are_in_false(const struct json *value)
 {
-	if (o->rule && !o->rule->is_for_all)
-		return o->rule->operations.n;
-	return o->place.is_field ? SIZE_MAX : 1;
+	return json_is_bool(value) && !json_is_true(value);
 }
 
-/* Warns that the source at `by` drops a guard of the source at `lost`. Does nothing if guard is
- * NULL. */
-static void loss_warn(struct reader *r, struct place lost, const char *guard, struct place by)
+bool guards_are_in_value(const struct json *value)
 {
-	if (guard)
-		reader_warn(r, "GuardDropped", lost,
-			"\"%.100s\" does not apply, because %s replaces the whole value; repeat it there, or remove it here",
-			guard, place_settle(r, by).path);
+	return setting_has_entries(value) && !json_is_null(value) && !guards_are_in_false(value);
 }
 
-const char *guards_find_lost_header(
-	struct arena *a, const struct json *member, const struct json *replacement)
+/* Returns the first header that the rules for requests remove or set from a claim, or NULL. */
+static const char *trusted_header_find(const struct json *request)
 {
-	const struct vec kept = policy_header_names(a, replacement);
-	const struct vec lost = policy_header_names(a, policy_headers_without(a, member, &kept));
+	const struct json *from_claim = json_first(json_get(request, "fromClaims"));
 
-	return lost.n > 0 ? lost.at[0] : NULL;
+	return from_claim ? json_key(from_claim)
+			  : json_str(json_first(json_get(request, "remove")));
 }
 
-const char *guards_find_lost_range(
-	struct arena *a, const struct json *member, const struct json *replacement)
+bool guards_are_in_headers(const struct json *value)
 {
-	if (!str_eq(json_key(member), "deny"))
-		return replacement ? NULL : json_key(member);
+	return trusted_header_find(json_get(value, "request")) != NULL;
+}
+
+static bool list_admits_all(const struct json *allow)
+{
+	return json_has_str(allow, "0.0.0.0/0");
+}
+
+bool guards_are_in_ranges(const struct json *value)
+{
+	return json_first(json_get(value, "deny")) ||
+	       (guards_are_in_value(value) && !list_admits_all(json_get(value, "allow")));
+}
+
+/* ---- reports ---- */
+
+/* Reports that the guard `name` is lost, which is written at `lost`. */
+static void guard_report(const struct replacement *r, struct place lost, const char *name)
+{
+	struct reader *reader = &r->m->reader;
+	struct arena *a = reader->a;
+	const char *by = place_settle(reader, r->strong->place).path;
+
+	if (r->reach == REACH_NARROWER) {
+		reader_note(reader, lost,
+			arena_printf(a,
+				"\"%.100s\" does not apply where %s replaces the whole value; repeat it there unless that is intended",
+				name, by));
+		return;
+	}
+	reader_refuse_edit(reader, "GuardDropped", lost,
+		r->op ? "the gateway refuses the calls that it is meant for"
+		      : "the gateway refuses all calls",
+		"\"%.100s\" would not apply, because %s replaces the whole value; to keep it, repeat it %s; to lift it, remove it here%s",
+		name, by, r->reach == REACH_WIDER ? "there or in a later, narrower rule" : "there",
+		r->op ? arena_printf(a, ", or put a rule with %s before that one",
+				guard_lifting_line(a, r->row->field))
+		      : ", or with an overlay");
+	if (r->op)
+		operation_refuse(r->m, r->op);
+	else
+		model_refuse_all(r->m);
+}
+
+static void setting_warn(const struct replacement *r, struct place lost, const char *name)
+{
+	reader_warn(&r->m->reader, "SettingDropped", lost,
+		"\"%.100s\" does not apply, because %s replaces the whole value; repeat it there, or remove it here",
+		name, place_settle(&r->m->reader, r->strong->place).path);
+}
+
+/* ---- single settings ---- */
+
+void guards_check_claims(const struct replacement *r)
+{
+	json_foreach (claim, r->weak.at) {
+		const struct json *values = json_get(r->strong->value, json_key(claim));
+
+		if (json_key(claim) &&
+			(!values || (r->reach == REACH_WIDER && entry_find_lacking(values, claim))))
+			guard_report(
+				r, place_member(&r->m->reader, r->weak, claim), json_key(claim));
+	}
+}
+
+void guards_check_headers(const struct replacement *r)
+{
+	struct arena *a = r->m->reader.a;
+
+	json_foreach (member, r->weak.at) {
+		const struct place p = place_member(&r->m->reader, r->weak, member);
+		const struct vec kept =
+			policy_header_names(a, json_get(r->strong->value, json_key(member)));
+		const struct json *lost = policy_headers_without(a, member, &kept);
+		const struct vec names = policy_header_names(a, lost);
+
+		if (str_eq(json_key(member), "request") && trusted_header_find(lost))
+			guard_report(r, p, trusted_header_find(lost));
+		else if (names.n > 0)
+			setting_warn(r, p, names.at[0]);
+	}
+}
+
+void guards_check_limits(const struct replacement *r)
+{
+	const char *lost = json_str(entry_find_lacking(r->weak.at, r->strong->value));
+
+	if (lost && (r->reach == REACH_WIDER || !r->op))
+		setting_warn(r, r->weak, lost);
+}
+
+/* Returns the ranges of a value, which may have been replaced before anything has validated it. An
+ * invalid value admits all addresses. */
+static const struct source_ranges *ranges_parse(struct model *m, const struct json *value)
+{
+	struct arena *a = m->reader.a;
+	const uintptr_t key[] = { (uintptr_t)value, (uintptr_t)ranges_parse };
+	struct source_ranges *ranges = map_get(&m->shared_values, MAP_KEY(key));
+	struct err ignored;
+
+	if (ranges)
+		return ranges;
+	const struct vec allow = json_texts(a, json_get(value, "allow"));
+	const struct vec deny = json_texts(a, json_get(value, "deny"));
+
+	ranges = arena_alloc(a, sizeof(*ranges));
+	ranges->allow.texts =
+		(struct contract_words){ (const char **)(uintptr_t)allow.at, allow.n };
+	ranges->deny.texts = (struct contract_words){ (const char **)(uintptr_t)deny.at, deny.n };
+	if (!source_ranges_index(a, ranges, &ignored))
+		*ranges = (struct source_ranges){ 0 };
+	map_set(a, &m->shared_values, MAP_KEY(key), ranges);
+	return ranges;
+}
+
+void guards_check_ranges(const struct replacement *r)
+{
+	const struct place allow = place_get(&r->m->reader, r->weak, "allow");
+	const struct place deny = place_get(&r->m->reader, r->weak, "deny");
+	const struct json *new_allow = json_get(r->strong->value, "allow");
+	const struct json *new_deny = json_get(r->strong->value, "deny");
+	const struct source_ranges *strong = ranges_parse(r->m, r->strong->value);
+	const struct source_ranges *weak = ranges_parse(r->m, r->weak.at);
+
+	if (allow.at && (r->reach == REACH_WIDER || !new_allow) && !list_admits_all(new_allow) &&
+		!source_ranges_contain(&(struct source_ranges){ .allow = weak->allow }, strong))
+		guard_report(r, allow, "allow");
 	/* An empty deny list drops the denied ranges on purpose. */
-	return replacement && !json_first(replacement) ? NULL
-						       : entry_lacking(a, member, replacement);
+	if ((!new_deny || json_first(new_deny)) &&
+		!source_ranges_contain(&(struct source_ranges){ .deny = weak->deny }, strong))
+		guard_report(r, deny, span_of(json_str(entry_find_lacking(deny.at, new_deny))).at);
 }
 
-/* Returns the name of a guard that `member` has and its replacement lacks, or NULL. */
-static const char *member_lacking(struct arena *a, const struct setting_row *row,
-	const struct json *member, const struct json *replacement)
+void guards_check_scopes(const struct replacement *r)
 {
-	if (row->find_lost_guard)
-		return row->find_lost_guard(a, member, replacement);
-	return replacement ? NULL : json_key(member);
+	if (r->reach != REACH_WIDER)
+		return;
+	/* The document's scopes are still in op->scopes. */
+	const char *lost = r->weak.at == guards_find_declared_scopes(&r->m->reader, r->op).at
+				   ? security_scope_lacking(r->op, r->op->required_scopes)
+				   : json_str(entry_find_lacking(r->weak.at, r->strong->value));
+
+	if (lost)
+		guard_report(r, r->weak, lost);
 }
 
-/* Warns of each guard that is lost because the source `strong` replaces the value of `weak`. */
-static void origins_compare(struct reader *r, const struct setting_row *row,
-	const struct setting_origin *weak, const struct setting_origin *strong)
+struct place guards_find_declared_scopes(struct reader *r, const struct model_operation *op)
 {
-	if (json_is_object(weak->place.at))
-		json_foreach (v, weak->place.at)
-			loss_warn(r, place_member(r, weak->place, v),
-				member_lacking(r->a, row, v, json_get(strong->value, json_key(v))),
-				strong->place);
-	/* An override for the same number of operations, or for fewer, is deliberate. */
-	else if (origin_width(strong) > origin_width(weak))
-		loss_warn(r, weak->place, entry_lacking(r->a, weak->place.at, strong->value),
-			strong->place);
-}
-
-/* Warns if a broader source replaces the scopes of the operation's own `security` or x-scope. The
- * document's scopes are still in op->scopes, and their replacement is op->required_scopes. */
-void guards_check_declared_scopes(
-	struct reader *r, const struct model_operation *op, const struct setting_origin *strong)
-{
-	const struct place p =
+	struct place p =
 		place_get(r, op->place, json_get(op->place.at, "x-scope") ? "x-scope" : "security");
 
-	if (p.at && op->required_scopes && origin_width(strong) > 1)
-		loss_warn(r, p, security_scope_lacking(op, op->required_scopes), strong->place);
+	if (p.at && str_eq(p.key, "security") && op->declared_security->scopes.n == 0)
+		p.at = NULL;
+	return p;
 }
 
-bool guards_are_declared(const struct model_operation *op, const struct setting_row *row)
+bool guards_are_declared(
+	struct reader *r, const struct model_operation *op, const struct setting_row *row)
 {
-	if (!row->check_declared_guards)
-		return false;
-	return json_get(op->place.at, "x-scope") ||
-	       (json_get(op->place.at, "security") && op->declared_security->scopes.n > 0);
+	return row->find_declared_guards && row->find_declared_guards(r, op).at;
+}
+
+/* ---- all settings ---- */
+
+/* Orders the sources of an operation by how many operations they apply to. It counts the matches,
+ * because a gateway gets every `match` as a list of routes. A prefix also has future operations. */
+static size_t rule_width(const struct model_rule *rule, const struct model_operation *op)
+{
+	if (rule && rule->is_for_all)
+		return SIZE_MAX;
+	const size_t n = rule && rule->operations.n > 1 + op->twins.n ? rule->operations.n : 1;
+
+	return 2 * n + (rule && rule->prefix);
+}
+
+/* `rule` is that of the weaker source, or NULL for a part of the document. */
+static void replacement_check(
+	struct replacement r, struct place weak, const struct model_rule *rule)
+{
+	const size_t strong_width = r.op ? rule_width(r.strong->rule, r.op) : 0;
+	const size_t weak_width = r.op ? rule_width(rule, r.op) : 0;
+
+	r.weak = weak;
+	r.reach = REACH_EQUAL;
+	if (strong_width != weak_width)
+		r.reach = strong_width < weak_width ? REACH_NARROWER : REACH_WIDER;
+	r.row->check_replacement(&r);
+}
+
+/* Returns whether the value lifts the guards of all weaker sources on purpose. */
+static bool value_lifts_all(const struct json *value)
+{
+	return !json_first(value) ||
+	       (list_admits_all(json_get(value, "allow")) && !guards_are_in_ranges(value));
 }
 
 /* Compares the strongest source of a setting with each weaker one. */
@@ -126,17 +274,17 @@ static void setting_check(
 
 	if (origins.n == 0)
 		return;
-	const struct setting_origin *strongest = origins.at[0];
+	const struct replacement r = { m, op, row, .strong = origins.at[0] };
 
 	vec_foreach (const struct setting_origin *, origin, &origins) {
-		if (!json_first(origin->place.at))
-			return; /* an empty value drops all weaker guards on purpose */
-		if (origin != strongest && !origin->value)
-			origins_compare(&m->reader, row, origin, strongest);
+		if (value_lifts_all(origin->place.at))
+			return;
+		if (origin != r.strong && !origin->value)
+			replacement_check(r, origin->place, origin->rule);
 	}
 	/* An operation's own extension has already replaced the declared guards. */
-	if (op && row->check_declared_guards && !json_get(op->place.at, row->name))
-		row->check_declared_guards(&m->reader, op, strongest);
+	if (op && !json_get(op->place.at, row->name) && guards_are_declared(&m->reader, op, row))
+		replacement_check(r, row->find_declared_guards(&m->reader, op), NULL);
 }
 
 /* Checks each setting with guards, for an operation or, if op is NULL, for the document's root. */
@@ -144,13 +292,14 @@ static void level_check(struct model *m, const struct model_operation *op)
 {
 	const enum extension_level level = op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT;
 
-	for (size_t i = 0; i < m->n_settings; i++) {
-		const struct setting_row *row = &m->settings[i];
-		const bool has_guards = row->levels & SETTING_HAS_GUARDS;
-		const bool applies_at_level = row->levels & (1U << level);
-
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
+		row++) {
+		if (!row->check_replacement || !(row->levels & (1U << level)))
+			continue;
 		/* A rule that adds entries by name drops no others. */
-		if (has_guards && applies_at_level && !(op && row->merge == MERGE_BY_NAME))
+		if (op && row->merge == MERGE_BY_NAME)
+			continue;
+		if (!(row->levels & SETTING_NEEDS_CREDENTIALS) || security_is_required(m, op))
 			setting_check(m, op, row);
 	}
 }
@@ -164,72 +313,4 @@ void guards_check_sources(struct model *m)
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			if (op->rules.n > 0 && !op->is_hidden)
 				level_check(m, op);
-}
-
-/* ---- wildcards ---- */
-
-/* Reports each guard of the sibling (pair->strict) that the wildcard lacks, up to the first that
- * deserves an error or a warning. */
-static void wildcard_check(const struct guard_pair *pair)
-{
-	struct reader *r = &pair->lax_model->reader;
-	struct bypass b;
-
-	if (bypass_find(pair, &b)) {
-		reader_refuse(r, "GuardDropped", pair->lax->place,
-			"would bypass %s of %s %.200s, whose calls with more segments it takes; %s",
-			b.guard, method_name(pair->strict->method), pair->strict->template,
-			b.remedy);
-		return;
-	}
-	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
-		const char *text = arena_printf(r->a,
-			"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,
-			g->find_lacking(pair), method_name(pair->strict->method),
-			pair->strict->template);
-
-		if ((g->flags & GUARD_WARNS) && !bypass_is_cleared(pair->lax, g)) {
-			reader_warn(r, "GuardDropped", pair->lax->place, "%s", text);
-			return;
-		}
-		reader_note(r, pair->lax->place, text);
-	}
-}
-
-static void siblings_compare(
-	struct model *m, const struct vec *siblings, const struct model_path *path)
-{
-	vec_foreach (const struct model_operation *, sibling, siblings)
-		vec_foreach (const struct model_operation *, wildcard, &path->operations)
-			if (wildcard->method == sibling->method)
-				wildcard_check(
-					&(struct guard_pair){ m, m, sibling, wildcard, NULL });
-}
-
-void guards_check_wildcards(struct model *m)
-{
-	struct arena *a = m->reader.a;
-	/* The wildcard paths, keyed by their sibling's template without parameter names, such as
-	 * "/files/{}". */
-	struct map wildcards = { 0 };
-
-	vec_foreach (struct model_path *, p, &m->paths)
-		if (str_ends(p->template, "/*")) {
-			const char *shape = contract_template_shape(a, p->template);
-
-			map_set(a, &wildcards,
-				span_of(arena_printf(a, "%.*s{}", (int)strlen(shape) - 1, shape)),
-				p);
-		}
-	if (wildcards.n == 0 || m->reader.diagnostics->errors > 0)
-		return;
-	vec_foreach (const struct model_path *, p, &m->paths) {
-		const struct model_path *wildcard =
-			map_get(&wildcards, span_of(contract_template_shape(a, p->template)));
-
-		if (wildcard && !wildcard->is_route && !p->is_route) {
-			siblings_compare(m, &p->operations, wildcard);
-			siblings_compare(m, &p->hidden_operations, wildcard);
-		}
-	}
 }

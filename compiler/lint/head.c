@@ -1,6 +1,6 @@
 #include "compiler/lint/head.h"
 
-#include "compiler/lint/bypass.h"
+#include "compiler/lint/guard_table.h"
 #include "lib/base/arena.h"
 
 /* Warns of the first lacking guard that a rule can set. Any other guard gets a note, because the
@@ -18,7 +18,7 @@ static void pair_check(const struct guard_pair *pair)
 		if (!g->field)
 			reader_note(r, head->place,
 				arena_printf(r->a, "%s; give both the same %s", problem, g->key));
-		else if (!bypass_is_exception(head, g->field, g->member))
+		else if (!guard_is_set_alone(head, g->field, g->member))
 			reader_warn(r, "GuardDropped", head->place,
 				"%s; set %s in a rule for \"HEAD %.200s\", to guard it or to make an exception",
 				problem, g->field, head->template);

@@ -123,7 +123,7 @@ static void pattern_report(struct reader *r, const struct model_rule *rule)
 		json_str(match.at), remedy);
 
 	if (rule->is_optional)
-		reader_warn(r, "InvalidRule", match, "%s", text);
+		reader_refuse_edit(r, "InvalidRule", match, "the rule does not apply", "%s", text);
 	else
 		reader_refuse(r, "OperationNotFound", match, "%s", text);
 }

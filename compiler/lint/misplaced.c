@@ -3,6 +3,7 @@
 #include "compiler/extension.h"
 #include "compiler/levels.h"
 #include "compiler/openapi/spelling.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -41,27 +42,29 @@ static bool value_contains_setting(const struct reader *r, const struct json *v)
 	return false;
 }
 
-bool misplaced_warn(struct reader *r, struct place p)
+bool misplaced_report(struct reader *r, struct place p)
 {
 	const char *key = json_key(p.at);
 
 	if (!member_is_setting(p.at))
 		return false;
-	if (!reader_has_reported_at(r, "ExtensionIgnored", key))
-		reader_warn(r, "ExtensionIgnored", p,
-			"is ignored here; check its indentation, and %s",
-			extension_locate(r->a, key));
+	const bool is_guard = extension_restricts(p.at);
+
+	if (is_guard || !reader_has_reported_at(r, "ExtensionIgnored", key))
+		field_report_ignored(r, "ExtensionIgnored", p, is_guard,
+			arena_printf(r->a, "is ignored here; check its indentation, and %s",
+				extension_locate(r->a, key)));
 	return true;
 }
 
-/* Warns of misplaced settings below p. With allows_settings, p's direct members may be settings. */
+/* Reports misplaced settings below p. With allows_settings, p's direct members may be settings. */
 static void children_check(struct reader *r, struct place p, bool allows_settings)
 {
 	size_t i = 0;
 
 	json_foreach (v, p.at) {
 		if (!allows_settings && member_is_setting(v))
-			(void)misplaced_warn(r, place_member(r, p, v));
+			(void)misplaced_report(r, place_member(r, p, v));
 		else if (value_contains_setting(r, v))
 			children_check(r,
 				place_settle(r, json_is_array(p.at) ? place_element(r, p, i, v)
@@ -88,8 +91,10 @@ void misplaced_check_fields(struct model *m, struct place p)
 		const char *remedy = levels_locate_field(m, key);
 
 		if (remedy)
-			reader_warn(&m->reader, "UnknownField", place_member(&m->reader, p, v),
-				"is a field of the API's manifest, and is ignored in a document; %s",
-				remedy);
+			field_report_ignored(&m->reader, "UnknownField",
+				place_member(&m->reader, p, v), extension_restricts(v),
+				arena_printf(m->reader.a,
+					"is a field of the API's manifest, and is ignored in a document; %s",
+					remedy));
 	}
 }

@@ -1,6 +1,6 @@
 #include "compiler/lint/obstacle.h"
 
-#include "compiler/lint/bypass.h"
+#include "compiler/lint/guard_table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
@@ -88,12 +88,12 @@ static bool use_states_exception(const struct rule_use *use)
 }
 
 /* Returns whether the value, or that member of it, may state the exception from another rule that
- * lint/bypass.h asks for. */
+ * lint/guard_pair.h asks for. */
 static bool use_avoids_bypass(const struct rule_use *use, const char *member)
 {
 	vec_foreach (const struct model_rule *, other, &use->m->rules)
 		if (other != use->rule && json_path(other->place.at, use->row->field, member, NULL))
-			return bypass_is_exception(use->op, use->row->field, member);
+			return guard_is_set_alone(use->op, use->row->field, member);
 	return false;
 }
 

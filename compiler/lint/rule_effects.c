@@ -166,7 +166,7 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 	/* An empty value is the way to drop a guard on purpose, even before a later rule. */
 	if ((c->row->levels & SETTING_HAS_GUARDS) && c->row->merge != MERGE_BY_NAME &&
 		value_is_empty(use.value) &&
-		(use.replaces_value || guards_are_declared(use.op, c->row)))
+		(use.replaces_value || guards_are_declared(&use.m->reader, use.op, c->row)))
 		return false;
 	const struct json *remainder = own->value;
 	const char *obstacle = remainder ? obstacle_find(&use) : NULL;

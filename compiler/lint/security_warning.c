@@ -28,6 +28,20 @@ static bool security_is_deliberate(const struct model_security *s)
 	return s->names.n > 0;
 }
 
+static bool has_deliberate_security(const struct model_operation *op)
+{
+	return model_security_is_own(op) && security_is_deliberate(op->security);
+}
+
+/* Refuses an extension that would take a guard from the operation's own `security`. */
+static void contradiction_refuse(struct model *m, const struct model_operation *op,
+	const char *code, struct place p, const char *text)
+{
+	reader_refuse_edit(
+		&m->reader, code, p, "the gateway refuses the calls of this operation", "%s", text);
+	operation_refuse(m, op);
+}
+
 static void opened_by_root_warn(struct reader *r, struct place p)
 {
 	reader_warn(r, "SecurityNotUsable", p,
@@ -35,19 +49,19 @@ static void opened_by_root_warn(struct reader *r, struct place p)
 		"add x-wso2-disable-security: false to the operation");
 }
 
-/* Warns of security settings that have no effect because the operation is open. It was opened
+/* Reports security settings that have no effect because the operation is open. It was opened
  * either by its own `x-auth-type: None`, or else by the root's x-wso2-disable-security. */
-static void open_operation_check(struct reader *r, const struct model_operation *op)
+static void open_operation_check(struct model *m, const struct model_operation *op)
 {
+	struct reader *r = &m->reader;
 	const struct place type = place_get(r, op->place, "x-auth-type");
 	const struct place scope = place_get(r, op->place, "x-scope");
 	const struct place scope_or_type = scope.at ? scope : type;
 
 	if (str_eq(json_str(type.at), "None")) {
-		if (model_security_is_own(op) && security_is_deliberate(op->security) &&
-			!reader_has_reported_at(r, "SecurityNotUsable", type.key))
-			reader_warn(r, "SecurityNotUsable", type,
-				"None opens the operation, so its `security` is ignored; remove one of them");
+		if (has_deliberate_security(op))
+			contradiction_refuse(m, op, "SecurityNotUsable", type,
+				"None opens the operation, so its `security` would be ignored; remove x-auth-type to keep it closed, or remove `security` to open it");
 	} else if (json_len(json_get(op->place.at, "security")) > 0) {
 		opened_by_root_warn(r, place_get(r, op->place, "security"));
 	} else if (scope_or_type.at &&
@@ -68,20 +82,20 @@ static void auth_type_check(struct reader *r, const struct model_operation *op)
 			type);
 }
 
-/* Warns if x-scope replaces the operation's own scopes. Replacing the root's scopes is the normal
- * use of x-scope, and gets no warning. */
-static void scope_check(struct reader *r, const struct model_operation *op)
+/* Refuses an x-scope that replaces the operation's own scopes. Replacing the root's scopes is the
+ * normal use of x-scope. */
+static void scope_check(struct model *m, const struct model_operation *op)
 {
-	const struct place p = place_get(r, op->place, "x-scope");
+	const struct place p = place_get(&m->reader, op->place, "x-scope");
 
-	if (!json_is_str(p.at) || !op->security || !model_security_is_own(op))
+	if (!json_is_str(p.at) || op->required_scopes || !has_deliberate_security(op))
 		return;
 	vec_foreach (const char *, scope, &op->security->scopes)
-		if (!str_eq(scope, json_str(p.at)) &&
-			!reader_has_reported_at(r, "ScopeDropped", p.key))
-			reader_warn(r, "ScopeDropped", p,
-				"replaces the scopes of `security`, so \"%.100s\" is ignored; remove one of them",
-				scope);
+		if (!str_eq(scope, json_str(p.at)))
+			contradiction_refuse(m, op, "ScopeDropped", p,
+				arena_printf(m->reader.a,
+					"replaces the scopes of `security`, so \"%.100s\" would be ignored; remove x-scope to keep that scope, or remove the scope from `security`",
+					scope));
 }
 
 /* Warns of `security: []` and of an entry {}. In OpenAPI they allow anonymous calls, but the
@@ -121,7 +135,7 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 	if (!op->secured) {
 		if (!op->contract.identifies_callers && op->contract.sign_in != SIGN_IN_REQUIRED &&
 			!setting_place(m, op, "x-wso2-disable-security").at)
-			open_operation_check(r, op);
+			open_operation_check(m, op);
 		return;
 	}
 	/* Skip the checks of the document's schemes and scopes if the API replaces them. */
@@ -129,7 +143,8 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 		list_check(r, op);
 	if (op->security && !op->required_scopes)
 		any_scope_check(r, op);
-	scope_check(r, op);
+	if (security_is_required(m, op))
+		scope_check(m, op);
 	auth_type_check(r, op);
 }
 

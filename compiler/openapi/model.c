@@ -110,6 +110,78 @@ const struct model_operation *model_path_find_operation(
 	return NULL;
 }
 
+const struct model_operation *operation_removed(
+	const struct model *m, enum method method, const char *template)
+{
+	static const struct vec no_scopes = { 0 };
+	struct model_operation *op = arena_alloc(m->reader.a, sizeof(*op));
+
+	*op = (struct model_operation){ .method = method,
+		.template = template,
+		.is_hidden = true,
+		.scopes = &no_scopes,
+		.production = m->production,
+		.contract.traffic = &m->contract.traffic };
+	return op;
+}
+
+const struct model_operation *model_path_operation(
+	const struct model *m, const struct model_path *p, enum method method)
+{
+	return p->removed & method ? operation_removed(m, method, p->template)
+				   : model_path_find_operation(p, method);
+}
+
+bool operation_is_closed(const struct model_operation *op)
+{
+	return op->is_hidden || op->contract.fixed_response;
+}
+
+bool operation_has_rule(const struct model_operation *op, const struct model_rule *rule)
+{
+	vec_foreach (const struct model_rule *, own, &op->rules)
+		if (own->place.at == rule->place.at)
+			return true;
+	return false;
+}
+
+/* The checks change nothing but the refusals, and so pass operations around as constants. */
+static struct model_operation *writable(const struct model_operation *op)
+{
+	return (struct model_operation *)(uintptr_t)op;
+}
+
+void operation_refuse(struct model *m, const struct model_operation *op)
+{
+	operation_refuse_for(m, op, NULL, NULL);
+}
+
+void operation_refuse_for(struct model *m, const struct model_operation *op,
+	struct model *stricter_model, const struct model_operation *stricter)
+{
+	if (op->contract.is_refused && (op->stricter || !stricter))
+		return;
+	m->n_refused++;
+	writable(op)->contract.is_refused = true;
+	writable(op)->stricter = stricter;
+	writable(op)->stricter_model = stricter_model;
+}
+
+void operation_refuse_part(struct model *m, const struct model_operation *op, const char *template)
+{
+	struct arena *a = m->reader.a;
+
+	m->n_refused++;
+	vec_add(a, &writable(op)->refused_templates, arena_dup(a, template));
+}
+
+void model_refuse_all(struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			operation_refuse(m, op);
+}
+
 struct place operation_media_list(
 	struct reader *r, const struct model_operation *op, const char *key)
 {

@@ -64,6 +64,7 @@ struct model_security {
 	struct place place;
 	bool has_empty_entry;
 	bool has_stand_in; /* see model_name; also if its entry was dropped */
+	bool is_refused;   /* as for operation_refuse, for each operation with this list */
 	bool is_copy;	   /* setting/access.c made it for one operation */
 	/* The operation whose scopes apply to all names, so that an API key alone is not enough. */
 	const struct model_operation *scoped_operation;
@@ -114,6 +115,9 @@ struct model_rule {
 	const char *shape; /* "GET /items/{}" */
 	const char *tag;
 	const char *prefix; /* a template that ends with a wildcard; may stand beside `resolved` */
+	/* If the prefix, or the path of its route, looks like a regular expression: a template for
+	 * the calls that it may be meant for. */
+	const char *pattern;
 	bool is_optional;
 	bool is_for_all;	     /* "*" */
 	const struct json *resolved; /* a list: "GET /items/{id}" */
@@ -174,6 +178,10 @@ struct model_operation {
 	struct vec twins;		    /* struct model_operation *: joined with this one */
 	struct vec examples; /* struct contract_example *: they answer instead of an endpoint */
 	struct operation_bodies *bodies; /* body.c; NULL: not validated */
+	/* If contract.is_refused: an operation whose guard it has lost, or NULL. */
+	const struct model_operation *stricter;
+	struct model *stricter_model;
+	struct vec refused_templates; /* const char *: see operation_refuse_part */
 };
 
 static inline bool operation_takes_undocumented(const struct model_operation *op)
@@ -233,6 +241,7 @@ struct model {
 	struct vec paths;     /* struct model_path *, by template */
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */
 	struct vec endpoints; /* struct model_endpoint * */
+	size_t n_refused;     /* how often the operation_refuse functions have changed something */
 
 	/* What readers have made of large values that many operations share, by their JSON. It also
 	 * has the operations of setting_find_peer. */
@@ -257,6 +266,33 @@ struct map model_paths_by_shape(struct arena *a, const struct model *m);
 /* Returns the path's operation with this method, even if it is hidden, or NULL. */
 const struct model_operation *model_path_find_operation(
 	const struct model_path *p, enum method method);
+
+/* Returns a hidden operation of the API's backend, in place of one that an overlay has removed. */
+const struct model_operation *operation_removed(
+	const struct model *m, enum method method, const char *template);
+
+/* Works like model_path_find_operation, but also returns an operation that has been removed. */
+const struct model_operation *model_path_operation(
+	const struct model *m, const struct model_path *p, enum method method);
+
+/* Returns whether the operation calls no backend, because it is hidden or has `respond`. */
+bool operation_is_closed(const struct model_operation *op);
+
+/* Returns whether the rule matches the operation. It may belong to another model with the same
+ * fields. */
+bool operation_has_rule(const struct model_operation *op, const struct model_rule *rule);
+
+/* Makes the gateway refuse all calls of an operation, as a consequence of reader_refuse_edit. The
+ * second function also records the operation whose guard it lacks. */
+void operation_refuse(struct model *m, const struct model_operation *op);
+void operation_refuse_for(struct model *m, const struct model_operation *op,
+	struct model *stricter_model, const struct model_operation *stricter);
+
+/* Works like operation_refuse for the calls that match a narrower template. */
+void operation_refuse_part(struct model *m, const struct model_operation *op, const char *template);
+
+/* Calls operation_refuse for each operation and route. */
+void model_refuse_all(struct model *m);
 
 /* Returns the place of Swagger 2's "consumes" or "produces" that applies to the operation. */
 struct place operation_media_list(

@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 static bool text_is_pattern(const char *text)
 {
@@ -14,7 +15,7 @@ static bool text_is_pattern(const char *text)
 	       str_ends(text, "$");
 }
 
-const char *pattern_describe(struct arena *a, const char *path)
+const char *pattern_generalize(struct arena *a, const char *path)
 {
 	const char *general = "";
 	bool has_pattern = false;
@@ -29,11 +30,14 @@ const char *pattern_describe(struct arena *a, const char *path)
 				a, "{segment%u}", contract_template_segment(path, segment.at));
 		general = arena_printf(a, "%s/%s", general, text);
 	}
-	if (!has_pattern)
-		return NULL;
-	return arena_printf(a,
-		"is \"%.200s\", which is matched literally and not as a regular expression; write an entry for each path, or \"%.200s\" for any text in those places",
-		path, general);
+	return has_pattern ? general : NULL;
+}
+
+void pattern_refuse(struct reader *r, const char *code, struct place p, const char *general)
+{
+	reader_refuse_edit(r, code, p, "the gateway refuses the calls that would pass its guards",
+		"is \"%.200s\", which would be matched literally and not as a regular expression; write an entry for each path, or \"%.200s\" for any text in those places, or percent-encode a literal character",
+		json_str(p.at), general);
 }
 
 /* Returns whether the text at the start of a segment names the whole segment, as in "api*". */

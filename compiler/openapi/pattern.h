@@ -3,11 +3,14 @@
 #ifndef COMPILER_OPENAPI_PATTERN_H
 #define COMPILER_OPENAPI_PATTERN_H
 
-struct arena;
+#include "compiler/openapi/reader.h"
 
-/* Returns a message that says what to write instead if the path looks like a regular expression,
- * and otherwise NULL. Parentheses and "$" alone do not count, because OData has them. */
-const char *pattern_describe(struct arena *a, const char *path);
+/* Returns the path with a parameter for each segment that looks like a regular expression, or NULL
+ * if none does. Parentheses and "$" alone do not count, because OData has them. */
+const char *pattern_generalize(struct arena *a, const char *path);
+
+/* Refuses the edit of such a path at p. `general` is the result of pattern_generalize. */
+void pattern_refuse(struct reader *r, const char *code, struct place p, const char *general);
 
 /* Returns a valid prefix for a path that is not, such as "/v1/" with a star for "^/v1/(.+)". */
 const char *pattern_suggest_prefix(struct arena *a, const char *path);

@@ -24,6 +24,7 @@ struct reader {
 	const struct json *root;
 	const struct yaml_lines *lines;
 	struct reference_index *index; /* see reference.h; NULL until it is needed */
+	size_t n_ignored_guards;       /* see field_report_ignored in spelling.h */
 	bool swagger2;
 	bool only_warns;	   /* errors count as warnings */
 	bool is_accepted_revision; /* as in struct toolkit_inputs */

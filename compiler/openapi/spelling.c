@@ -50,6 +50,26 @@ bool key_is_extension(const char *key)
 	return str_starts(key, "x-") || str_starts(key, "X-");
 }
 
+void field_report_ignored(
+	struct reader *r, const char *code, struct place p, bool is_guard, const char *text)
+{
+	r->n_ignored_guards += is_guard;
+	if (is_guard)
+		reader_refuse_edit(r, code, p, "the gateway refuses the calls that it is meant for",
+			"%s", text);
+	else
+		reader_warn(r, code, p, "%s", text);
+}
+
+bool field_refuse_misspelt_security(struct reader *r, struct place p)
+{
+	if (!word_is_close(json_key(p.at), "security") || !json_first(p.at))
+		return false;
+	field_report_ignored(r, "UnknownField", p, true,
+		"unknown field, ignored; write security in the operation or at the root, or remove it");
+	return true;
+}
+
 void field_warn_unknown(struct reader *r, struct place p)
 {
 	if (p.is_field)
@@ -68,6 +88,7 @@ void fields_check(struct reader *r, struct place p, const char *const *known, si
 void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
-		if (!key_is_extension(json_key(v)) && !str_is_among(json_key(v), known, n))
+		if (!key_is_extension(json_key(v)) && !str_is_among(json_key(v), known, n) &&
+			!field_refuse_misspelt_security(r, place_member(r, p, v)))
 			field_warn_unknown(r, place_member(r, p, v));
 }

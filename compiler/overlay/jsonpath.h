@@ -22,6 +22,10 @@ struct jsonpath_node {
 const struct jsonpath *jsonpath_parse(
 	struct arena *a, const char *text, struct err *err) MUST_CHECK;
 
+/* Returns the member's name in segment i of a query that selects at most one value. Returns NULL
+ * for any other query or segment. */
+const char *jsonpath_name_at(const struct jsonpath *path, size_t i);
+
 /* Returns the selected nodes (struct jsonpath_node *), possibly with duplicates. The work and
  * memory are charged to *steps, and the list is incomplete if that becomes negative. */
 struct vec jsonpath_select(

@@ -350,3 +350,14 @@ struct vec jsonpath_select(
 	*steps = w.steps;
 	return nodes;
 }
+
+const char *jsonpath_name_at(const struct jsonpath *path, size_t i)
+{
+	const struct query_segment *segment = path->is_singular ? path->first : NULL;
+
+	for (; segment && i > 0; i--)
+		segment = segment->next;
+	const struct selector *only = segment ? segment->selectors.at[0] : NULL;
+
+	return only && only->kind == SELECTOR_NAME ? only->name : NULL;
+}

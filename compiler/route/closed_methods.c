@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "compiler/openapi/template.h"
-#include "compiler/route/loss.h"
 #include "compiler/route/put.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/route.h"
@@ -17,28 +16,32 @@ enum {
 	FIRST_ERROR_STATUS = 400,
 };
 
-/* Returns the next wider route that has the method for all calls of `narrow`, or NULL. */
+/* Returns the next wider route that has the method for all calls of `narrow`, or NULL. `others` are
+ * the paths that overlap it. */
 static const struct model_path *wider_find(
-	const struct model *m, const struct model_path *narrow, enum method method)
+	const struct vec *others, const struct model_path *narrow, enum method method)
 {
 	const struct model_path *found = NULL;
 
-	vec_foreach (const struct model_path *, p, &m->paths)
+	vec_foreach (const struct indexed_path *, other, others) {
+		const struct model_path *p = other->path;
+
 		if (p->is_route && p != narrow && model_path_find_operation(p, method) &&
 			template_covers(p->template, narrow->template) &&
 			(!found || route_template_precedes(p->template, found->template)))
 			found = p;
+	}
 	return found;
 }
 
 /* Returns the operation of the wider route from which `narrow` keeps this method, or NULL. */
-static const struct model_operation *closed_operation_find(
-	struct model *m, const struct model_path *narrow, enum method method)
+static const struct model_operation *closed_operation_find(struct model *m,
+	const struct vec *others, const struct model_path *narrow, enum method method)
 {
 	/* The gateway answers OPTIONS itself. */
-	if (method == METHOD_OPTIONS || path_operation(m, narrow, method))
+	if (method == METHOD_OPTIONS || model_path_operation(m, narrow, method))
 		return NULL;
-	const struct model_path *wide = wider_find(m, narrow, method);
+	const struct model_path *wide = wider_find(others, narrow, method);
 
 	if (!wide || route_fallback_methods(m, narrow, wide) & method)
 		return NULL;
@@ -91,14 +94,17 @@ static void note_add(struct model *m, const struct model_path *narrow,
 }
 
 /* Adds one note for each wider route, with all the methods that it loses. */
-static void path_check(struct model *m, const struct model_path *narrow)
+static void path_check(
+	struct model *m, const struct path_index *index, const struct indexed_path *own)
 {
 	struct arena *a = m->reader.a;
+	const struct model_path *narrow = own->path;
+	const struct vec others = path_index_find(index, own->template);
 	struct vec closed = { 0 };
 
 	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
 		const struct model_operation *op =
-			closed_operation_find(m, narrow, (enum method)method);
+			closed_operation_find(m, &others, narrow, (enum method)method);
 
 		if (op)
 			vec_add(a, &closed, (void *)(uintptr_t)op);
@@ -128,9 +134,10 @@ static bool path_serves_calls(const struct model_path *p)
 	return false;
 }
 
-void closed_methods_note(struct model *m)
+void closed_methods_note(struct model *m, const struct path_index *index)
 {
-	vec_foreach (const struct model_path *, p, &m->paths)
-		if ((p->is_route || m->contract.has_partial_document) && path_serves_calls(p))
-			path_check(m, p);
+	vec_foreach (const struct indexed_path *, p, &index->paths)
+		if ((p->path->is_route || m->contract.has_partial_document) &&
+			path_serves_calls(p->path))
+			path_check(m, index, p);
 }

@@ -2,12 +2,18 @@
 
 #include <string.h>
 
+#include "compiler/lint/guard_table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/put.h"
+#include "compiler/setting/security.h"
+#include "compiler/setting/setting.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
+
+#define CONSEQUENCE "the gateway refuses those calls if they would pass a guard of the rule"
 
 /* One rule for a prefix. All templates are results of template_comparable. */
 struct check {
@@ -72,19 +78,36 @@ static bool operation_has_same_backend(const struct check *c, const struct model
 		       m, op, &(struct model_operation){ .production = m->production });
 }
 
-/* Returns an operation of a wider path that takes calls below the prefix to the same backend, or
- * NULL. */
-static const struct model_operation *wider_operation_find(const struct check *c)
+/* Returns the first setting with which the rule would guard the operation, or NULL. */
+static const struct setting_row *missed_guard_find(
+	const struct check *c, const struct model_operation *op)
 {
-	vec_foreach (const struct model_path *, p, &c->m->paths) {
-		const unsigned int methods = path_is_wider(c, p_i) ? methods_reaching(c, p_i) : 0;
+	vec_foreach (const struct setting_row *, row, &c->rule->rows) {
+		const struct json *value = json_get(c->rule->place.at, row->field);
+		const struct model_rule *own = guard_find_rule(op, row->field, NULL);
+		const bool is_kept =
+			row->levels & SETTING_OPENS_IF_TRUE
+				? security_is_required(c->m, op)
+				: own && json_equal(value, json_get(own->place.at, row->field));
 
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			if ((op->method & methods) && !op->contract.fixed_response &&
-				operation_has_same_backend(c, op))
-				return op;
+		if (setting_is_guard(row, value) && !is_kept)
+			return row;
 	}
 	return NULL;
+}
+
+/* Refuses the calls below `prefix` that an operation of path i takes past a guard of the rule.
+ * Returns that guard's setting, or NULL if there is none. */
+static const struct setting_row *calls_refuse(
+	const struct check *c, const char *prefix, size_t i, const struct model_operation *op)
+{
+	const struct setting_row *missed =
+		op->contract.fixed_response ? NULL : missed_guard_find(c, op);
+
+	if (missed)
+		operation_refuse_part(
+			c->m, op, templates_intersect(c->m->reader.a, prefix, c->templates[i]));
+	return missed;
 }
 
 static void wider_report(const struct check *c, const struct model_operation *wider)
@@ -100,12 +123,47 @@ static void wider_report(const struct check *c, const struct model_operation *wi
 			: ", or declare that path in the document if it has operations there");
 
 	if (c->rule->is_optional && !wider->route)
-		reader_warn(r, "InvalidRule", match, "%s", text);
+		reader_refuse_edit(r, "InvalidRule", match, CONSEQUENCE, "%s", text);
 	else
 		reader_refuse(r, "InvalidRule", match, "%s", text);
 }
 
-/* Warns if a parameter of path i, which the rule does not select, takes calls below the prefix. A
+/* Refuses the rule if path i is a wider one that takes calls below the prefix to the same backend.
+ */
+static void wider_check(const struct check *c, size_t i)
+{
+	const struct model_path *p = c->m->paths.at[i];
+	const unsigned int methods = path_is_wider(c, i) ? methods_reaching(c, i) : 0;
+
+	vec_foreach (const struct model_operation *, op, &p->operations)
+		if ((op->method & methods) && !op->contract.fixed_response &&
+			operation_has_same_backend(c, op)) {
+			wider_report(c, op);
+			(void)calls_refuse(c, c->prefix, i, op);
+		}
+}
+
+/* `lost` is the result of missed_guard_find for `missed`, an operation of a route. */
+static void route_report(const struct check *c, const struct model_operation *missed,
+	const struct setting_row *lost, const char *common, const char *methods)
+{
+	struct reader *r = &c->m->reader;
+	const struct place match = place_get(r, c->rule->place, "match");
+	const char *text = arena_printf(r->a,
+		"\"%.200s\" does not apply to the calls below it that %s takes; "
+		"add the route {path: \"%.200s\", methods: [%s]} with the same settings",
+		c->rule->prefix, operation_describe(r->a, missed), common, methods);
+
+	if (lost)
+		reader_refuse_edit(r, "GuardDropped", match, CONSEQUENCE,
+			"%s; to exempt these calls, also add a last rule such as {match: \"%s %.200s\", %s}",
+			text, method_name(missed->method), common,
+			guard_lifting_line(r->a, lost->field));
+	else
+		reader_warn(r, "SettingDropped", match, "%s", text);
+}
+
+/* Reports if a parameter of path i, which the rule does not select, takes calls below the prefix. A
  * document's parameter gets a note, because its backend usually tells such paths apart. */
 static void parameter_check(const struct check *c, size_t i)
 {
@@ -117,32 +175,45 @@ static void parameter_check(const struct check *c, size_t i)
 		return;
 	const unsigned int reaching = methods_reaching(c, i);
 	const struct model_operation *missed = NULL;
+	const struct setting_row *lost = NULL;
 	const char *methods = NULL;
 
 	vec_foreach (const struct model_operation *, op, &p->operations) {
 		if (!(op->method & reaching) || op->contract.fixed_response)
 			continue;
-		missed = op;
+		const struct setting_row *guard =
+			op->route ? calls_refuse(c, c->prefix, i, op) : NULL;
+
+		if (!lost) {
+			missed = op;
+			lost = guard;
+		}
 		methods = methods ? arena_printf(r->a, "%s, %s", methods, method_name(op->method))
 				  : method_name(op->method);
 	}
 	if (!missed)
 		return;
-	const struct place match = place_get(r, c->rule->place, "match");
 	const char *common = templates_intersect(r->a, c->rule->prefix, p->template);
-	const char *text =
-		arena_printf(r->a, "\"%.200s\" does not apply to the calls below it that %s takes",
-			c->rule->prefix, operation_describe(r->a, missed));
 
 	if (p->is_route)
-		reader_warn(r, "GuardDropped", match,
-			"%s; add the route {path: \"%.200s\", methods: [%s]} with the same settings",
-			text, common, methods);
+		route_report(c, missed, lost, common, methods);
 	else if (operation_has_same_backend(c, missed))
-		reader_note(r, match,
+		reader_note(r, place_get(r, c->rule->place, "match"),
 			arena_printf(r->a,
-				"%s; declare %.200s in the document if it needs the rule", text,
-				common));
+				"\"%.200s\" does not apply to the calls below it that %s takes; declare %.200s in the document if it needs the rule",
+				c->rule->prefix, operation_describe(r->a, missed), common));
+}
+
+/* Refuses the calls of path i that a rule with a regular expression may be meant for.
+ * setting/rule.c has reported that rule. */
+static void pattern_refuse_calls(const struct check *c, size_t i)
+{
+	const struct model_path *p = c->m->paths.at[i];
+	const char *pattern = str_lower(c->m->reader.a, c->rule->pattern);
+
+	if (templates_overlap(pattern, c->templates[i]))
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			(void)calls_refuse(c, pattern, i, op);
 }
 
 static void selection_add(struct check *c, const struct model *m, const struct model_rule *rule)
@@ -169,12 +240,17 @@ static void rule_check(const struct vec *models, const struct vec *templates, si
 		c.rule = m->rules.at[i];
 		c.prefix = str_lower(m->reader.a, c.rule->prefix);
 		c.templates = templates->at[m_i];
-		const struct model_operation *wider = wider_operation_find(&c);
+		const size_t errors = m->reader.diagnostics->errors;
 
-		if (wider)
-			wider_report(&c, wider);
-		for (size_t k = 0; !wider && k < m->paths.n; k++)
-			parameter_check(&c, k);
+		for (size_t k = 0; k < m->paths.n; k++)
+			wider_check(&c, k);
+		const bool is_refused = m->reader.diagnostics->errors > errors;
+
+		for (size_t k = 0; !is_refused && k < m->paths.n; k++)
+			if (c.rule->pattern)
+				pattern_refuse_calls(&c, k);
+			else
+				parameter_check(&c, k);
 	}
 }
 

@@ -6,9 +6,8 @@
 
 #include "compiler/openapi/model.h"
 
-/* Refuses each such rule. An optional rule beside a documented wildcard only gets a warning,
- * because earlier releases accepted it. A route with parameters that takes such calls gets a
- * warning, too. The requirements are those of routes_check. */
+/* Refuses each such rule, and each rule with a guard whose calls a route with parameters takes. The
+ * requirements are those of routes_check. */
 void prefixes_check(const struct vec *models);
 
 #endif

@@ -1,10 +1,11 @@
 #include "compiler/route/put.h"
 
+#include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/backend_key.h"
+#include "compiler/openapi/path_index.h"
 #include "compiler/openapi/template.h"
 #include "compiler/policy/precedence.h"
 #include "compiler/route/last_slash.h"
-#include "compiler/route/loss.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -56,7 +57,7 @@ static bool call_may_fall(
 	if (narrow->hidden && !wide->is_hidden)
 		return false;
 	vec_foreach (const struct model_operation *, op, &narrow->operations) {
-		if (!loss_find(&(struct guard_pair){ m, m, op, wide, NULL }))
+		if (!pair_loses_access(&(struct guard_pair){ m, m, op, wide, NULL }))
 			continue;
 		if (!op->route || !page_is_apart(m, wide, op))
 			return false;
@@ -98,20 +99,21 @@ bool path_gets_calls(
 	return true;
 }
 
-/* `templates` has the result of template_comparable for each path. */
-static void fallbacks_put(
-	struct model *m, const char *const *templates, size_t own, struct contract_path *to)
+static void fallbacks_put(struct model *m, const struct path_index *index,
+	const struct indexed_path *own, struct contract_path *to)
 {
-	to->fallbacks = arena_alloc(m->reader.a, m->routes.n * sizeof(*to->fallbacks));
-	vec_foreach (const struct model_path *, wide, &m->paths) {
-		if (!wide->is_route || !templates_overlap(templates[own], templates[wide_i]) ||
-			!route_template_precedes(templates[own], templates[wide_i]))
+	const struct vec others = path_index_find(index, own->template);
+
+	to->fallbacks = arena_alloc(m->reader.a, others.n * sizeof(*to->fallbacks));
+	vec_foreach (const struct indexed_path *, wide, &others) {
+		if (!wide->path->is_route ||
+			!route_template_precedes(own->template, wide->template))
 			continue;
-		const unsigned int methods = route_fallback_methods(m, m->paths.at[own], wide);
+		const unsigned int methods = route_fallback_methods(m, own->path, wide->path);
 
 		if (methods)
 			to->fallbacks[to->n_fallbacks++] =
-				(struct contract_fallback){ (uint32_t)wide_i, methods };
+				(struct contract_fallback){ (uint32_t)wide->number, methods };
 	}
 }
 
@@ -162,7 +164,7 @@ void routes_put(struct model *m, struct contract_api *api)
 {
 	if (m->routes.n == 0)
 		return;
-	const char **templates = templates_comparable(m);
+	const struct path_index index = path_index_build(m);
 
 	api->keeps_slashes_from_services = slashes_are_kept_from_services(m);
 	vec_foreach (const struct model_path *, p, &m->paths) {
@@ -170,6 +172,6 @@ void routes_put(struct model *m, struct contract_api *api)
 		if (p->is_route)
 			api->paths[p_i].bare_methods = path_bare_methods(m, p);
 		if (p->is_route || m->contract.has_partial_document)
-			fallbacks_put(m, templates, p_i, &api->paths[p_i]);
+			fallbacks_put(m, &index, index.paths.at[p_i], &api->paths[p_i]);
 	}
 }

@@ -155,7 +155,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 		!methods_read(r, place_get(r, p, "methods"), route))
 		return NULL;
 	const struct place path = place_get(r, p, "path");
-	const char *pattern = pattern_describe(r->a, json_str(path.at));
+	const char *pattern = pattern_generalize(r->a, json_str(path.at));
 	const bool may_mean_prefix = !route->lists_methods && !str_ends(route->template, "/*");
 
 	if (pattern && may_mean_prefix) {
@@ -165,7 +165,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 		return NULL;
 	}
 	if (pattern)
-		reader_warn(r, "InvalidRoute", path, "%s", pattern);
+		pattern_refuse(r, "InvalidRoute", path, pattern);
 	if (may_mean_prefix) {
 		reader_refuse(r, "InvalidRoute", p,
 			"%.200s would match only that path, and none below it; write path: %.200s/* for a prefix, or add methods: [GET] for just that path",
@@ -175,6 +175,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 	route->name = name_of(r->a, route);
 	undocumented_read(m, place_get(r, p, "undocumented"), route);
 	settings_read(m, p, route);
+	route->rule.pattern = pattern ? model_path_template(r->a, pattern) : NULL;
 	return route;
 }
 

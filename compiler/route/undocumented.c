@@ -1,7 +1,7 @@
 #include "compiler/route/undocumented.h"
 
+#include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/loss.h"
 #include "compiler/route/put.h"
 #include "compiler/setting/row.h"
 #include "lib/base/arena.h"
@@ -75,20 +75,14 @@ static void path_check_omissions(struct model *before, struct model *after,
 {
 	for (unsigned int bit = METHOD_GET; bit < METHOD_OTHER; bit <<= 1) {
 		const enum method method = (enum method)bit;
-		const struct model_operation *op = path_operation(before, old, method);
+		const struct model_operation *op = model_path_operation(before, old, method);
 		const struct model_operation *taker =
 			op ? undocumented_find_taker(after, method, old->template) : NULL;
 		const struct guard_pair pair = { before, after, op, taker, settings };
-		const char *lost = taker ? loss_find(&pair) : NULL;
 
-		if (lost)
-			reader_refuse(report, "GuardDropped",
-				(struct place){ .path = arena_printf(report->a, "%s %.200s",
-							method_name(method), old->template) },
-				"is no longer documented, so its calls would go to %s, which lacks %s; "
-				"add a route for its path with that guard and undocumented: true, "
-				"or accept the change with an optional rule that lifts the guard",
-				operation_describe(report->a, taker), lost);
+		if (taker)
+			(void)pair_refuse_change(&pair, RELATION_OMITTED,
+				pair_next_error(&pair, RELATION_OMITTED, NULL), report);
 	}
 }
 

@@ -1,8 +1,8 @@
 #include "compiler/route/wider.h"
 
+#include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/loss.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/http/route.h"
@@ -12,9 +12,7 @@
 
 struct search {
 	const struct model *m;
-	const char **templates; /* the result of template_comparable for each path */
-	size_t *thirds; /* the paths that may get calls of the current route before a wider one */
-	size_t n_thirds;
+	const struct path_index *index;
 	struct vec pairs;
 };
 
@@ -31,99 +29,96 @@ static void pair_add(struct search *s, struct wider_pair pair)
 static const struct model_operation *general_find(
 	const struct model_path *p, const struct model_operation *op)
 {
-	if (!op->route || !op->route->lists_methods || op->method == METHOD_QUERY)
+	if (!op->route || !op->route->lists_methods)
 		return NULL;
 	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
 		const struct model_operation *other =
 			model_path_find_operation(p, (enum method)method);
 
-		if (other && !other->route->lists_methods)
+		if (other && other->route && !other->route->lists_methods)
 			return other;
 	}
 	return NULL;
 }
 
-/* Fills s->thirds for path `own`. A document may have thousands of paths that overlap a route, and
- * comparing each with each would take minutes, so only those count that cover or precede it. */
-static void thirds_find(struct search *s, size_t own)
+/* A route has no HEAD, because its GET serves that method. */
+static const struct model_operation *taker_find(
+	const struct search *s, const struct indexed_path *p, enum method method)
 {
-	const char *template = s->templates[own];
-
-	s->n_thirds = 0;
-	vec_foreach (const struct model_path *, p, &s->m->paths)
-		if (p_i != own && templates_overlap(template, s->templates[p_i]) &&
-			(p->is_route || template_covers(s->templates[p_i], template) ||
-				route_template_precedes(s->templates[p_i], template)))
-			s->thirds[s->n_thirds++] = p_i;
+	return model_path_operation(
+		s->m, p->path, method == METHOD_HEAD && p->path->is_route ? METHOD_GET : method);
 }
 
-/* Returns whether a third path would get all calls of the pair before path `wide`. */
-static bool pair_is_intercepted(const struct search *s, size_t wide, const struct wider_pair *pair)
+/* Returns whether a third path takes all calls of the pair away from it, or lies between the two at
+ * their backend, so that an exception holds for the routes below it. Clears pair->is_next if a path
+ * of another backend lies between them. */
+static bool pair_is_intercepted(const struct search *s, const struct indexed_path *narrow,
+	const struct indexed_path *wide, struct wider_pair *pair)
 {
-	for (const size_t *i = s->thirds; i < s->thirds + s->n_thirds; i++)
-		if (template_covers(s->templates[*i], pair->common) &&
-			route_template_precedes(s->templates[*i], s->templates[wide]) &&
-			path_operation(s->m, s->m->paths.at[*i], pair->narrow->method))
+	const struct vec thirds = path_index_find(s->index, pair->common);
+
+	vec_foreach (const struct indexed_path *, third, &thirds) {
+		if (third == narrow || !template_covers(third->template, pair->common) ||
+			!route_template_precedes(third->template, wide->template))
+			continue;
+		const struct model_operation *op = taker_find(s, third, pair->narrow->method);
+
+		if (!op)
+			continue;
+		if (route_template_precedes(third->template, narrow->template))
 			return true;
+		if (route_template_precedes(narrow->template, third->template) &&
+			operations_share_backend(s->m, op, pair->narrow) &&
+			operations_share_backend(s->m, op, pair->wide))
+			return true;
+		pair->is_next = false;
+	}
 	return false;
 }
 
-/* Adds the pairs of an operation of path `own`. */
-static void operation_add(struct search *s, size_t own, const struct model_operation *op)
+/* Adds the pairs of an operation. `others` are the paths that overlap its own. */
+static void operation_add(struct search *s, const struct indexed_path *own,
+	const struct vec *others, const struct model_operation *op)
 {
-	const struct model_operation *general = general_find(s->m->paths.at[own], op);
-	const char *template = s->templates[own];
+	const struct model_operation *general = general_find(own->path, op);
 
-	if (general) {
-		pair_add(s, (struct wider_pair){ op, general, template });
-		return;
-	}
-	vec_foreach (const struct model_path *, p, &s->m->paths) {
-		if (!templates_overlap(template, s->templates[p_i]) ||
-			!route_template_precedes(template, s->templates[p_i]))
+	/* The route for the other methods would not get QUERY. */
+	if (general && (op->method != METHOD_QUERY || operations_share_backend(s->m, op, general)))
+		pair_add(s, (struct wider_pair){ op, general, own->template,
+				    .is_next = op->method != METHOD_QUERY });
+	vec_foreach (const struct indexed_path *, wide, others) {
+		if (!route_template_precedes(own->template, wide->template))
 			continue;
-		struct wider_pair pair = { op, .wide = path_operation(s->m, p, op->method) };
+		struct wider_pair pair = { op, taker_find(s, wide, op->method),
+			.is_next = op->method != METHOD_HEAD &&
+				   (!general || op->method == METHOD_QUERY) };
 
 		if (!pair.wide || (!op->route && !operation_takes_undocumented(pair.wide)))
 			continue;
-		pair.common = templates_intersect(s->m->reader.a, s->templates[p_i], template);
-		if (!pair_is_intercepted(s, p_i, &pair))
+		pair.common = templates_intersect(s->m->reader.a, wide->template, own->template);
+		if (!pair_is_intercepted(s, own, wide, &pair) &&
+			(pair.is_next || !op->route ||
+				operations_share_backend(s->m, op, pair.wide)))
 			pair_add(s, pair);
 	}
 }
 
-/* Adds the pairs of a documented path, including those of the operations that an overlay removed.
- */
-static void documented_add(struct search *s, size_t own)
+struct vec wider_pairs(const struct model *m, const struct path_index *index)
 {
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
-		const struct model_operation *op =
-			path_operation(s->m, s->m->paths.at[own], (enum method)method);
+	struct search s = { m, .index = index };
 
-		if (op)
-			operation_add(s, own, op);
-	}
-}
-
-struct vec wider_pairs(const struct model *m)
-{
-	if (m->routes.n == 0)
-		return (struct vec){ 0 };
-	struct search s = { m, .templates = templates_comparable(m),
-		.thirds = arena_alloc(m->reader.a, m->paths.n * sizeof(size_t)) };
-
-	vec_foreach (const struct model_path *, p, &m->paths) {
-		if (!p->is_route && !m->contract.has_partial_document)
+	vec_foreach (const struct indexed_path *, own, &index->paths) {
+		if (!own->path->is_route && !m->contract.has_partial_document)
 			continue;
-		thirds_find(&s, p_i);
-		if (!p->is_route) {
-			documented_add(&s, p_i);
-			continue;
+		const struct vec others = path_index_find(index, own->template);
+
+		for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+			const struct model_operation *op =
+				model_path_operation(m, own->path, (enum method)method);
+
+			if (op)
+				operation_add(&s, own, &others, op);
 		}
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			operation_add(&s, p_i, op);
-		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
-			operation_add(&s, p_i, op);
 	}
 	return s.pairs;
 }
@@ -167,32 +162,16 @@ static void backend_path_check(struct model *m, const struct wider_pair *pair)
 			operation_describe(r->a, pair->wide), moved, rule_hint(r->a, pair), own);
 }
 
-/* Warns if the narrower route sends its calls elsewhere only because it inherits nothing. */
-static void target_check(struct model *m, const struct wider_pair *pair)
+void wider_check_target(struct model *m, const struct wider_pair *pair)
 {
 	const struct model_operation *wide = pair->wide;
 
-	if (!wide->route || !template_covers(wide->template, pair->narrow->template))
+	if (!pair->is_next || operation_is_closed(pair->narrow) || !wide->route ||
+		!template_covers(wide->template, pair->narrow->template))
 		return;
 	/* That is a site beside the API's own backend, to which the other routes belong. */
 	if (str_eq(wide->template, "/*") && setting_place(m, wide, "x-apim-backends").at)
 		return;
 	backends_check(m, pair);
 	backend_path_check(m, pair);
-}
-
-void wider_pairs_warn(struct model *m)
-{
-	const struct vec pairs = wider_pairs(m);
-
-	vec_foreach (const struct wider_pair *, pair, &pairs) {
-		if (operation_is_closed(pair->narrow))
-			continue;
-		/* route/check.h refuses a documented operation that lacks a guard. */
-		if (pair->narrow->route && !operations_share_backend(m, pair->narrow, pair->wide))
-			loss_warn_access(
-				&(struct guard_pair){ m, m, pair->wide, pair->narrow, NULL },
-				"whose calls it takes to another backend");
-		target_check(m, pair);
-	}
 }

@@ -1,22 +1,24 @@
-/* Relates each route to the next wider routes and operations, whatever their backends are. Those
- * would get its calls if it were removed. A documented operation is related in the same way to the
- * routes with `undocumented: true`. */
+/* Relates each route to the wider routes and operations that would get its calls if it were
+ * removed. A documented operation is related in the same way to the routes with `undocumented:
+ * true`. */
 #ifndef COMPILER_ROUTE_WIDER_H
 #define COMPILER_ROUTE_WIDER_H
 
-#include "compiler/openapi/model.h"
+#include "compiler/openapi/path_index.h"
 
 struct wider_pair {
 	const struct model_operation *narrow; /* it may be hidden */
 	const struct model_operation *wide;   /* it may be hidden, or removed by an overlay */
 	const char *common;		      /* a template for those calls, in lower case */
+	/* No path lies between the two. Otherwise only paths of other backends do, whose exceptions
+	 * say nothing about this one. */
+	bool is_next;
 };
 
-/* Returns a struct wider_pair * for each method of a route and each of its next wider paths. */
-struct vec wider_pairs(const struct model *m);
+/* Returns a struct wider_pair * for each method of a route and each of those wider paths. */
+struct vec wider_pairs(const struct model *m, const struct path_index *index);
 
-/* Warns of each route that lacks a guard of a wider one with another backend, or that omits the
- * wider one's `backends` or `backendPath`. */
-void wider_pairs_warn(struct model *m);
+/* Warns if the narrower one omits the `backends` or `backendPath` of the next wider route. */
+void wider_check_target(struct model *m, const struct wider_pair *pair);
 
 #endif

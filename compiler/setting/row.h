@@ -9,6 +9,7 @@ struct line_writer;
 struct merged;
 struct model_policy;
 struct policy_subject;
+struct replacement;
 struct rule_use;
 struct setting_origin;
 
@@ -142,14 +143,16 @@ struct setting_row {
 	void (*yield_to_backend)(
 		struct contract_operation *op, const struct contract_endpoint *backend);
 
-	/* ---- lost guards, for a row with SETTING_HAS_GUARDS ---- */
+	/* ---- lost guards (lint/guards.h) ---- */
 
-	/* Returns a guard that a member of the value has and its replacement lacks, or NULL. */
-	const char *(*find_lost_guard)(
-		struct arena *a, const struct json *member, const struct json *replacement);
-	/* Warns if the source drops a guard that the operation declares outside the extension. */
-	void (*check_declared_guards)(struct reader *r, const struct model_operation *op,
-		const struct setting_origin *strong);
+	/* Returns whether the value keeps callers or their headers from the backend. It is an error
+	 * if such a value is misspelt, is misplaced, or misses some of the calls of its rule. */
+	bool (*restricts)(const struct json *value);
+	/* For a row with SETTING_HAS_GUARDS: reports what a replaced source loses. */
+	void (*check_replacement)(const struct replacement *r);
+	/* Returns a source for the guards that an operation declares outside the extension. Its
+	 * value is NULL if there are none. */
+	struct place (*find_declared_guards)(struct reader *r, const struct model_operation *op);
 
 	/* ---- rules without an effect ---- */
 

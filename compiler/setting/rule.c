@@ -73,6 +73,19 @@ void rule_init(const struct model *m, struct model_rule *rule, struct place p)
 			vec_add(m->reader.a, &rule->rows, (void *)(uintptr_t)row);
 }
 
+/* Only an optional rule needs this check, because any other rule that matches nothing is an error.
+ */
+static void pattern_check(struct reader *r, struct model_rule *rule, struct place prefix)
+{
+	const char *general = pattern_generalize(r->a, json_str(prefix.at));
+
+	if (!general || !rule->is_optional)
+		return;
+	rule->pattern = model_path_template(r->a, general);
+	if (prefix.at == json_get(rule->place.at, "match")) /* a resolved match would repeat it */
+		pattern_refuse(r, "InvalidRule", prefix, general);
+}
+
 /* Reads which operations a rule selects. Users write a string. An object comes from rules_resolve,
  * and lists the matched routes by base path. */
 static bool match_read(struct model *m, struct model_rule *rule)
@@ -86,6 +99,8 @@ static bool match_read(struct model *m, struct model_rule *rule)
 		rule->resolved = m->base_path ? json_get(match.at, m->base_path) : NULL;
 		rule->prefix = rule_prefix_parse(r->a, json_get_str(match.at, "prefix"));
 		rule->is_optional = json_get_bool(match.at, "optional", false);
+		if (rule->prefix)
+			pattern_check(r, rule, place_get(r, match, "prefix"));
 		return true;
 	}
 	if (str_empty(text))
@@ -104,11 +119,7 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	if (!rule->is_optional || !rule_find_narrow_field(rule))
 		rule->prefix = rule_prefix_parse(r->a, text);
 	if (rule->prefix) {
-		const char *pattern = pattern_describe(r->a, text);
-
-		/* Any other rule that matches nothing is an error. */
-		if (pattern && rule->is_optional)
-			reader_warn(r, "NotSupported", match, "%s", pattern);
+		pattern_check(r, rule, match);
 		return true;
 	}
 	/* The text is a route if it has a shape, and otherwise an operationId. */

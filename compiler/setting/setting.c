@@ -45,6 +45,11 @@ bool setting_is_on(const struct model *m, const struct setting_row *row)
 	return *(const bool *)((const char *)&m->contract + row->flag);
 }
 
+bool setting_is_guard(const struct setting_row *row, const struct json *value)
+{
+	return row->restricts && row->restricts(value);
+}
+
 /* ---- the API's own sources ---- */
 
 /* Returns the part of `weak` that is not overridden by `strong`, which has a higher precedence.

@@ -23,6 +23,9 @@ void setting_read(const struct setting_row *row, const struct setting *s);
 /* Returns the value of a row's flag. */
 bool setting_is_on(const struct model *m, const struct setting_row *row);
 
+/* Returns whether this value of the setting is a guard. See setting_row.restricts. */
+bool setting_is_guard(const struct setting_row *row, const struct json *value);
+
 /* How one field of a rule applies to an operation that the rule matches. */
 enum rule_rank {
 	RULE_IN_ORDER,	  /* it beats the operation's route and the earlier rules */

@@ -439,9 +439,10 @@ def a_wildcard_or_an_alias_gets_past_a_rule_only_with_its_own_setting(world, _, 
         openapi = document(world, "/f/{name}", other)
         rules = [rule("/f/{name}", **guard), rule(other, **settings)]
         pod.add("a", openapi, stage(world, operations=[*rules, rule(other, **guard)]), CREDENTIALS)
-        refusal = pod.refusal("a", pod.offer("a", openapi, stage(world, operations=rules), CREDENTIALS))
         expect_on_both_protocols(gateway, [("/f/a", ann, status), (path, ann, status)])
-        assert "would bypass" in json.dumps(refusal)
+        # The operator refuses such an edit, so this stands for a revision from before an upgrade.
+        pod.add("a", openapi, stage(world, operations=rules), CREDENTIALS)
+        expect_on_both_protocols(gateway, [("/f/a", ann, status), (path, ann, 403)])
         pod.add("a", openapi, stage(world, operations=[*rules, rule(other, **exception)]), CREDENTIALS)
         expect_on_both_protocols(gateway, [("/f/a", ann, status), (path, ann, 200)])
     return gateway

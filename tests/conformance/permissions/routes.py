@@ -281,6 +281,6 @@ def a_route_keeps_its_sign_in(world, _):
     gateway = pod.gateway.start()
     expect(gateway, {"GET /": 200, "GET /app/x": 401, "POST /app/x": 405, "GET /App/x": 400})
     edited = stage(world, *routes, route("/app/static/*", **OPEN), authorization=service.setting(protocol="forward"))
-    assert "lacks the sign-in of the route GET /app/*" in json.dumps(pod.refusal(pod.offer(api=edited["api"])))
+    assert "lacks the sign-in of the route GET /app/*" in pod.edit_errors(api=edited["api"])
     service.shutdown()
     return gateway

@@ -42,13 +42,13 @@ def fields_make(chance, stated):
 
 
 def routes_make(chance):
-    """The routes state all exceptions, so only their relation to the document can be refused."""
+    """The routes state all exceptions, so only their relation to the document or to an alias can be refused."""
     routes = []
     for path in chance.sample(["/*", "/a/*", "/b/*", "/a/b/*"], chance.choice([1, 2, 2, 3])):
         route = {"path": path, "undocumented": chance.random() < 0.97} | fields_make(chance, 1)
         routes.append(route | ({"methods": chance.sample(METHODS, 2)} if chance.random() < 0.2 else {}))
     if chance.random() < 0.4:
-        routes.append({"path": f"/{ALIAS}/*", "backendPath": "/*"} | fields_make(chance, 1))
+        routes.append({"path": f"/{ALIAS}/*", "backendPath": "/*", "undocumented": True} | fields_make(chance, 1))
     return routes
 
 
@@ -147,10 +147,12 @@ class Run:
         model = Model(routes, rules | {self.removed: {"hidden": True}})
         operations = [{"match": " ".join(key)} | fields for key, fields in rules.items() if fields]
         spec = self.spec | {"routes": routes, "operations": operations}
-        refusal = self.pod.refusal(self.pod.offer(api=spec))
+        refusal = self.pod.edit_errors(api=spec)
         self.seen["refused lists" if refusal else "lists"] += 1
         try:
             assert model.may_refuse() if refusal else not model.must_refuse(), refusal or "the list is accepted"
+            if not refusal:
+                self.pod.edit(api=spec)
             for _ in range(0 if refusal else CALLS_PER_LIST):
                 self.call_check(chance, model, "backendPath" in routes[-1])
         except AssertionError as e:

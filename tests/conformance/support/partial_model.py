@@ -85,12 +85,20 @@ class Model:
         is_compared = not is_certain or self.is_next_wider(own, route)
         return is_compared and "hidden" not in own.guards and own.loses(route.guards)
 
+    def bypasses_alias(self):
+        """Returns whether "/*" lacks a guard of a route that leads to the same paths. It states no backendPath."""
+        return any(
+            own.path == ("*",) and own.method == alias.method and alias.guards - own.guards
+            for own, alias in itertools.permutations(self.routed, 2)
+            if "backendPath" in alias.fields
+        )
+
     def must_refuse(self):
-        return any(self.refusal(route, own, True) for route, own in self.overlaps())
+        return self.bypasses_alias() or any(self.refusal(route, own, True) for route, own in self.overlaps())
 
     def may_refuse(self):
         """A wildcard must also keep the guards of a path that ends with a parameter in its place."""
-        return any(
+        return self.bypasses_alias() or any(
             self.refusal(route, own, False) or (own.path == (*route.path[:-1], "{p}") and own.guards - route.guards)
             for route, own in self.overlaps()
         )

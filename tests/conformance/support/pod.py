@@ -21,7 +21,7 @@ def jwt(*issuers):
 class Pod:
     def __init__(self, world, document, conf=None, **environment):
         self.gateway = world.gateway("{}", GATEWAY_REVISION_HEADER="1", GATEWAY_CLIENT_BUDGET="0", **environment)
-        folder = self.gateway.folder
+        folder, self.toolkit = self.gateway.folder, world.build / "bin/toolkit"
         self.stage, self.n_mounts, self.files = folder / "stage", 0, {}
         self.base = {"version": 2, "securities": [jwt({"keys": [{"pem": world.tokens.pem}]})]} | (conf or {})
         self.stage.mkdir()
@@ -31,7 +31,7 @@ class Pod:
         (folder / "swagger").mkdir()
         (folder / "swagger/api.json").write_text(json.dumps(document))
         subprocess.run(
-            [world.build / "bin/toolkit", "bundle", "--swagger", folder / "swagger", "--out", folder],
+            [self.toolkit, "bundle", "--swagger", folder / "swagger", "--out", folder],
             check=True,
             capture_output=True,
         )
@@ -65,6 +65,15 @@ class Pod:
         name = f"edit-{self.n_mounts}"
         self.mount({"candidate": json.dumps(self.base | conf), "candidate.revision": name})
         return name
+
+    def edit_errors(self, **conf):
+        """Returns the errors for which the operator would refuse this edit. A gateway loads more than that."""
+        folder = self.gateway.folder
+        (folder / "edit.json").write_text(json.dumps(self.base | conf))
+        inputs = ["--swagger", folder / "swagger", "--conf", folder / "edit.json", "--out", folder / "compiled"]
+        done = subprocess.run([self.toolkit, "compile", *inputs], capture_output=True, text=True, check=False)
+        assert done.returncode in (0, 1), done
+        return done.stderr if done.returncode else ""
 
     def refusal(self, name):
         """Waits until the revision is served or refused. None: it is served."""

@@ -1,8 +1,9 @@
 """Generates documents, overlays, lists of routes, rules and calls from a seed.
 It compares a real gateway with route_model.py.
 
-The property: no spelling, method or rewritten prefix reaches a backend's path with weaker guards than the route that names it.
-Where the author's intention is unclear, the compiler warns instead.
+The property: in every list that is accepted, with or without warnings, no spelling, method or rewritten prefix takes a
+call past a guard that covers it and that nobody has lifted by name. The same holds for a list that an edit may not
+have, but that the gateway loads as an accepted revision.
 """
 
 import collections
@@ -21,7 +22,7 @@ import yaml
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import GONE, OFFICE, VALUES, Model, extent, is_below, split
+from support.route_model import GONE, LOCAL, OFFICE, VALUES, Model, extent, is_below, split
 from support.route_spellings import RESTS, decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE, running
@@ -52,17 +53,23 @@ EXCEPTIONS = {
     "hidden": False,
     "respond": {},
 }
-OF_PREFIXES = [{"scopes": ["audit"]}, {"claims": {"role": ["auditor"]}}, GUARDS[0], GUARDS[3], GUARDS[3]]
+OF_PREFIXES = [{"scopes": ["audit"]}, {"claims": {"role": ["auditor"]}}, GUARDS[0], GUARDS[3]]
+OF_PREFIXES += [GUARDS[3], {"sourceRanges": LOCAL}]
 FORGED = {"X-User": "root"}
-# For each kind of Model.warnings: the list whose entry it names, and a part of its text.
-WARNINGS = {
-    "another backend": ("routes", "to another backend"),
-    "all paths": ("routes", "reaches all of its paths"),
-    "omitted paths": ("routes", "that the document omits"),
-    "closed path": ("routes", "lacks the setting"),
-    "joined": ("routes", "whose calls it takes"),
-    "missed route": ("operations", "does not apply to the calls"),
+# The kinds of Model.faults.
+FAULTS = {
+    "covered document",
+    "omitted paths",
+    "narrower",
+    "narrower at the backend",
+    "alias",
+    "another backend",
+    "closed path",
+    "missed prefix",
+    "replaced",
 }
+# What a call may get instead of its usual status, if an accepted revision has a fault.
+IN_DOUBT = {400, 403, 405}
 CALLS_PER_LIST = 150
 LISTS_PER_DOCUMENT = 8
 
@@ -89,7 +96,8 @@ def template_make(chance, has_parameter, is_prefix):
     return "/" + "/".join(segments + ["*"] * is_prefix)
 
 
-def route_make(chance, second_backend):
+def route_make(chance, second_backend, stated):
+    """Returns a route that states each exception with the probability `stated`."""
     has_parameter, is_prefix = chance.random() < 0.25, chance.random() < 0.75
     route = {"path": template_make(chance, has_parameter, is_prefix)}
     if not is_prefix or chance.random() < 0.3:
@@ -98,7 +106,7 @@ def route_make(chance, second_backend):
         route["backends"] = [second_backend]
     if chance.random() < 0.35:
         route["backendPath"] = template_make(chance, has_parameter and chance.random() < 0.7, is_prefix)
-    route |= {field: value for field, value in EXCEPTIONS.items() if chance.random() < 0.7}
+    route |= {field: value for field, value in EXCEPTIONS.items() if chance.random() < stated}
     for guard in chance.choices(GUARDS, [4, 2, 2, 4, 1, 1], k=chance.randint(0, 2)):
         route |= guard
     if chance.random() < 0.4:
@@ -134,7 +142,8 @@ def document_make(seed):
 
 def spec_make(chance, ports, document=()):
     first, second = ({"url": url(port)} for port in ports)
-    candidates = [route_make(chance, second) for _ in range(chance.randint(2, 6))]
+    stated = chance.choice([0.7, 1])
+    candidates = [route_make(chance, second, stated) for _ in range(chance.randint(2, 6))]
     if chance.random() < 0.6:
         candidates[0] = {
             field: value for field, value in candidates[0].items() if field not in ("methods", "backendPath")
@@ -142,6 +151,8 @@ def spec_make(chance, ports, document=()):
     for route in list(candidates):
         if route["path"].endswith("/*") and route["path"].count("/") < 3 and chance.random() < 0.25:
             candidates += narrower_make(chance, route)
+    if candidates[0]["path"] == "/*" and chance.random() < 0.3:  # Its other methods fall through to "/*".
+        candidates.append(candidates[0] | {"path": f"/{chance.choice('ab')}/*", "methods": ["GET"]})
     has_chain = chance.random() < 0.1  # of routes that the rule for "/z/*" below selects
     if has_chain:
         candidates += [
@@ -179,17 +190,14 @@ def spec_make(chance, ports, document=()):
     return spec | ({"encodedSlashes": True, "encodedSemicolons": True, "rateLimits": []} if document else {})
 
 
-def toolkit_run(world, *arguments):
-    return subprocess.run([world.build / "bin/toolkit", *arguments], capture_output=True, text=True, check=True)
-
-
 def openapi_make(world, document, folder):
     """Returns the OpenAPI document, after a real overlay has removed the hidden paths."""
     paths = {own["path"]: {method.lower(): {} for method in own["methods"]} for own in document}
     actions = [{"target": f"$.paths['{own['path']}']", "remove": True} for own in document if "hidden" in own]
     (folder / "api.json").write_text(json.dumps(STUB | {"x-apim-stub": False, "paths": paths}))
     (folder / "overlay.json").write_text(json.dumps({"overlay": "1.0.0", "info": STUB["info"], "actions": actions}))
-    return yaml.safe_load(toolkit_run(world, "overlay", folder / "api.json", folder / "overlay.json").stdout)
+    command = [world.build / "bin/toolkit", "overlay", folder / "api.json", folder / "overlay.json"]
+    return yaml.safe_load(subprocess.check_output(command))
 
 
 # ---- calls ----
@@ -219,6 +227,8 @@ def echo_check(model, method, target, caller, echo):
             and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[: len(route.path) - 1]))
         )
     assert not isinstance(own, int) and own.explains(method, path, *received, caller), echo["target"]
+    passed = model.guards_covering(own, method, path) - caller
+    assert not passed, f"nobody has lifted {passed}"
     if any("headers" in rule for rule in model.rules):
         assert "x-user" not in [name.lower() for name, _ in echo["headers"]], "the backend trusts the caller's X-User"
     for read, backend in readings(echo["target"]).items():
@@ -249,28 +259,28 @@ class Run:
             self.connections[source] = http.client.HTTPConnection(
                 "127.0.0.1", self.pod.gateway.http, timeout=PATIENCE, source_address=(source, 0)
             )
-        self.connections[source].request(method, target, headers=self.callers[caller - {"office"}] | FORGED)
+        self.connections[source].request(method, target, headers=self.callers[caller - {"office", "local"}] | FORGED)
         response = self.connections[source].getresponse()
         return response.status, response.read()
 
-    def call_check(self, chance, model):
+    def call_check(self, chance, model, has_fault):
         method, path = chance.choice(METHODS), tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
         caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 4, *self.callers])
-        caller |= chance.choice([set(), {"office"}])
+        caller |= chance.choice([{"local"}, {"local", "office"}])
         is_plain = chance.random() < 0.5
         target = "/" + "/".join(path) if is_plain else spelling_make(chance, path)
         status, body = self.call(method, target, caller)
         try:
-            assert not is_plain or status in model.statuses(method, path, caller), (
-                f"expected {model.statuses(method, path, caller)}"
-            )
+            expected = model.statuses(method, path, caller) | (IN_DOUBT if has_fault else set())
+            assert not is_plain or status in expected, f"expected {expected}"
             if status == 200:
                 echo_check(model, method, target, caller, json.loads(body))
         except (AssertionError, StopIteration) as e:
             raise AssertionError(f"{method} {target} as {sorted(caller)} got {status}: {e}") from e
         self.seen[status] += 1
+        self.seen["passed beside a fault"] += has_fault and status == 200
         self.seen["odd spellings"] += status == 200 and needs_wildcard(target)
-        if is_plain and status == 200:
+        if is_plain and status == 200 and not has_fault:
             self.rest_check(chance, model, method, path, caller)
         self.seen["fell through"] += (
             is_plain and status == 200 and model.route_find(method, path).path != model.matching(path)[0].path
@@ -287,38 +297,18 @@ class Run:
         assert status == 200 and json.loads(body)["target"].endswith(rest), f"{method} {target} got {status}: {body}"
         self.seen["odd rests"] += 1
 
-    def warnings_check(self, model):
-        """Compiles the stage that the gateway has accepted, and looks for each warning that the model expects."""
-        folder = self.pod.gateway.folder
-        lines = toolkit_run(
-            self.world,
-            "compile",
-            "--swagger",
-            folder / "swagger",
-            "--out",
-            folder / "compiled",
-            "--conf",
-            self.pod.stage / "candidate",
-        ).stderr.splitlines()
-        for index, kind in set(model.warnings()):
-            entries, text = WARNINGS[kind]
-            place = f"warning: spec.{entries}[{index}]"
-            assert any(place in line and text in line for line in lines), (index, kind, lines)
-            self.seen["warnings"] += 1
-            self.seen[kind] += 1
-
     def list_check(self, seed):
         chance = random.Random(seed)
         spec = spec_make(chance, self.ports, self.document)
         model = Model(spec, self.document)
+        errors, faults = self.pod.edit_errors(api=spec), set(model.faults())
         refusal = self.pod.refusal(self.pod.offer(api=spec))
-        self.seen["refused lists" if refusal else "lists"] += 1
+        self.seen.update(["refused lists" if errors else "lists", *faults])
         try:
-            assert model.may_refuse() if refusal else not model.must_refuse(), refusal or "the list is accepted"
-            if not refusal:
-                self.warnings_check(model)
+            assert model.may_refuse() if errors else not faults, errors or f"the list is accepted despite {faults}"
+            assert errors or not refusal, refusal
             for _ in range(0 if refusal else CALLS_PER_LIST):
-                self.call_check(chance, model)
+                self.call_check(chance, model, bool(errors))
         except AssertionError as e:
             raise AssertionError(f"SEED={seed}: {e}\n{json.dumps(spec)}\n{self.document}") from e
         while self.connections:
@@ -343,7 +333,7 @@ def route_lists_run(world, n):
         "fell through",
         "odd spellings",
         "odd rests",
-        "warnings",
+        "passed beside a fault",
         200,
         400,
         401,
@@ -352,4 +342,4 @@ def route_lists_run(world, n):
         405,
         GONE,
     }
-    assert set(seen) >= expected | (set(WARNINGS) if n >= 500 else set()), seen
+    assert set(+seen) >= expected | (FAULTS if n >= 500 else set()), seen

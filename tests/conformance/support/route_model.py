@@ -16,6 +16,7 @@ FIELDS = {
     "scope": "scopes",
     "claim": "claims",
     "office": "sourceRanges",
+    "local": "sourceRanges",
     "hidden": "hidden",
     "respond": "respond",
     "audit": "scopes",
@@ -26,6 +27,7 @@ VALUES = {"write": "scope", "audit": "audit", "boss": "claim", "auditor": "audit
 CLOSING = {"hidden", "respond"}
 CREDENTIALS = ("security", "scopes", "claims")
 OFFICE = {"allow": ["127.0.0.2/32"]}
+LOCAL = {"allow": ["127.0.0.0/24"]}  # Every caller passes this guard.
 GONE = 410
 
 
@@ -55,6 +57,11 @@ def rank(template):
 
 def permissions(fields):
     return {VALUES[value] for value in (*fields.get("scopes", ()), *fields.get("claims", {}).get("role", ()))}
+
+
+def ranges_of(fields):
+    ranges = fields.get("sourceRanges")
+    return {"office", "local"} if ranges == OFFICE else {"local"} if ranges == LOCAL else set()
 
 
 class Route:
@@ -88,7 +95,7 @@ class Route:
         if any(self.fields.get(field) for field in CREDENTIALS):
             for_all.pop("open", None)
         all_fields = for_all | self.fields | self.named(method)
-        found = {"office"} if all_fields.get("sourceRanges") == OFFICE else set()
+        found = ranges_of(all_fields)
         found |= {name for name in ("hidden", "respond") if (self.fields | for_all | self.named(method)).get(name)}
         if not all_fields.get("open"):
             found |= {*all_fields.get("security", ["staff"]), *permissions(all_fields), *self.joined()}
@@ -103,12 +110,36 @@ class Route:
     def forwards(self, method):
         return not self.guards(method) & CLOSING
 
-    def loses(self, method, guards):
-        """Returns whether the route lacks one of the guards without saying so."""
+    def lost(self, method, guards, other):
+        """Returns the guards of another route that this one lacks, and does not lift by name."""
         own = self.guards(method)
         is_open = not own & {"staff", "admins"}
-        lost = {"open" if is_open and FIELDS[guard] in CREDENTIALS else FIELDS[guard] for guard in guards - own}
-        return bool(lost - {*self.fields, *self.named(method)})
+        stated = {*self.fields, *self.ruled(f"{method} {self.fields['path']}")}
+        stated |= set(() if other.prefixed else self.prefixed)
+        if self.is_alias(other) and not self.is_moved:
+            stated = set()
+        fields = {
+            guard: "open" if is_open and FIELDS[guard] in CREDENTIALS else FIELDS[guard] for guard in guards - own
+        }
+        return {guard for guard, field in fields.items() if field not in stated}
+
+    def is_alias(self, other):
+        """Returns whether the two routes offer the same paths of a backend, although only one of them has its own."""
+        has_same_paths = self.port == other.port and extent(self.backend_path) == extent(other.backend_path)
+        return has_same_paths and other.is_moved and any(map(other.forwards, other.methods))
+
+    def replaced(self, method):
+        """Returns the guards of the route, and of the rule for its method, that the rule for a prefix would replace."""
+        if "sourceRanges" not in self.prefixed or "hidden" in self.guards(method):
+            return set()
+        return (ranges_of(self.fields) | ranges_of(self.ruled(f"{method} {self.fields['path']}"))) - self.guards(method)
+
+    def missed(self, method, path):
+        """Returns the guards of a rule for a prefix above the path, past which a parameter of this route takes it."""
+        rule = next((rule for rule in self.rules if rule["match"][0] == "/"), None)
+        if not rule or self.prefixed or self.is_documented or "{p}" not in self.path or not self.forwards(method):
+            return set()
+        return permissions(rule) | ranges_of(rule) if matches(split(rule["match"]), path) else set()
 
     def target(self, path):
         value = dict(zip(self.path, path, strict=False)).get("{p}")
@@ -202,54 +233,34 @@ class Model:
             any(matches(closed.path, source) for source in wide.sources(own.target(path))) for path in extent(own.path)
         )
 
-    # ---- warnings ----
+    def is_next_inside(self, own, closed, wide, method):
+        """Works like is_inside, but only the next wider route at the backend counts."""
+        is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
+        is_next = not any(
+            route.port == own.port
+            and extent(own.backend_path) < extent(route.backend_path)
+            and self.is_inside(route, closed, wide)
+            for route in self.routes
+            if method in route.methods
+        )
+        return is_reached and is_next and self.is_inside(own, closed, wide)
 
-    def warnings(self):
-        """Yields the index and the kind of each route or rule that needs a warning, if the list is accepted."""
-        for own, other, method, guards in self.pairs(shares_backend=False):
-            is_next = any(self.takers(method, path)[:2] == [own, other] for path in extent(own.path))
-            if is_next and own.loses(method, guards):
-                yield own.index, "another backend"
-        for own, other, method, guards in self.pairs():
-            is_alias = (own.is_moved or other.is_moved) and extent(own.backend_path) == extent(other.backend_path)
-            if is_alias and method in other.methods and other.forwards(method) and guards - own.guards(method):
-                yield own.index, "all paths"
-            is_lost = {guard for guard in other.joined() - own.guards(method) if FIELDS[guard] not in own.fields}
-            if is_lost and own.guards(method) & guards & {"staff", "admins"} and self.is_next_wider(own, other, method):
-                yield own.index, "joined"
-        for own in self.covers_document(at_backend=True):
-            if any(map(own.forwards, own.methods)):
-                yield own.index, "omitted paths"
+    # ---- refusals ----
+
+    def closed_losses(self):
+        """Yields each route that lacks the guard of a closed one, which closes some of its paths at the backend."""
         for own in self.routes:
             for method in () if own.is_documented else filter(own.forwards, own.methods):
                 for closed, wide in self.closed_pairs(own.port, method):
-                    is_reached = any(self.closes(closed, wide, method, own.target(path)) for path in extent(own.path))
-                    # Only the next wider route at the backend counts, as in is_next_wider_at_backend.
-                    is_next = not any(
-                        route.port == own.port
-                        and extent(own.backend_path) < extent(route.backend_path)
-                        and self.is_inside(route, closed, wide)
-                        for route in self.routes
-                        if method in route.methods
-                    )
-                    is_lost = own.loses(method, closed.guards(method) & CLOSING)
-                    if is_reached and is_next and is_lost and self.is_inside(own, closed, wide):
-                        yield own.index, "closed path"
-        for index, rule in enumerate(self.rules):
-            below = extent(split(rule["match"])) if rule["match"][0] == "/" else ()
-            for path, method in itertools.product(below, ALL_METHODS):
-                own = self.route_find(method, path)
-                if (
-                    not isinstance(own, int)
-                    and not own.is_documented
-                    and "{p}" in own.path
-                    and own.forwards(method)
-                    and not is_below(own.path, rule["match"])
-                    and own.path[-1] != "*"
-                ):
-                    yield index, "missed route"
+                    if own is not closed and own.lost(method, closed.guards(method) & CLOSING, closed):
+                        yield own, closed, wide, method
 
-    # ---- refusals ----
+    def missed_calls(self):
+        """Yields the method and route of each call that misses the guards of a rule for a prefix, with those guards."""
+        for own in self.routes:
+            for path, method in itertools.product(extent(own.path) if "{p}" in own.path else (), own.methods):
+                if own.missed(method, path) and self.route_find(method, path) is own:
+                    yield method, own, own.missed(method, path)
 
     def is_next_wider(self, own, other, method):
         for path in extent(own.path) & extent(other.path):
@@ -271,18 +282,34 @@ class Model:
         ]
         return (own.is_moved or other.is_moved) and method in other.methods and narrow <= wide and not between
 
-    def must_refuse(self):
-        return bool(self.covers_document(at_backend=False)) or any(
-            own.loses(method, guards - other.joined())
-            and (self.is_next_wider(own, other, method) or self.is_next_wider_at_backend(own, other, method))
-            for own, other, method, guards in self.pairs()
-        )
+    def faults(self):
+        """Yields the kind of each fault for which an edit must be refused."""
+        if self.covers_document(at_backend=False):
+            yield "covered document"
+        if any(any(map(own.forwards, own.methods)) for own in self.covers_document(at_backend=True)):
+            yield "omitted paths"
+        for own, other, method, guards in self.pairs():
+            if own.lost(method, guards, other) and self.is_next_wider(own, other, method):
+                yield "narrower"
+            elif own.lost(method, guards, other) and self.is_next_wider_at_backend(own, other, method):
+                yield "alias" if own.is_alias(other) else "narrower at the backend"
+        for own, other, method, guards in self.pairs(shares_backend=False):
+            is_next = any(self.takers(method, path)[:2] == [own, other] for path in extent(own.path))
+            if is_next and own.lost(method, guards, other):
+                yield "another backend"
+        if any(self.is_next_inside(*loss) for loss in self.closed_losses()):
+            yield "closed path"
+        if any(guards - own.guards(method) for method, own, guards in self.missed_calls()):
+            yield "missed prefix"
+        if any(route.replaced(method) for route in self.routes for method in route.methods):
+            yield "replaced"
 
     def may_refuse(self):
         def is_related(own, other):
             is_narrower = extent(own.path) & extent(other.path) and self.routes.index(own) < self.routes.index(other)
             is_sibling = own.path[-1:] == ("*",) and other.path == (*own.path[:-1], "{p}")
-            return is_narrower or is_sibling or extent(own.backend_path) <= extent(other.backend_path)
+            is_inside = extent(own.backend_path) <= extent(other.backend_path)
+            return is_narrower or own.port == other.port and (is_sibling or is_inside)
 
         def is_refused_by_prefix(route, match):
             if is_below(route.path, match):  # An open route has no claims to check.
@@ -292,11 +319,13 @@ class Model:
             return match.startswith("/") and route.path[-1:] == ("*",) and extent(route.path) & extent(split(match))
 
         return (
-            self.covers_document(at_backend=False)
+            any(self.faults())
             or any(
-                own.loses(method, guards - (other.joined() - permissions(other.prefixed))) and is_related(own, other)
-                for own, other, method, guards in self.pairs()
+                own.lost(method, guards, other) and is_related(own, other)
+                for own, other, method, guards in (*self.pairs(), *self.pairs(shares_backend=False))
             )
+            or any(self.is_inside(own, closed, wide) for own, closed, wide, _ in self.closed_losses())
+            or any(self.missed_calls())
             or any(is_refused_by_prefix(route, rule["match"]) for route in self.routes for rule in route.rules)
         )
 
@@ -372,6 +401,23 @@ class Model:
         )
         return {status, 400} if is_stricter and own.forwards(method) else {status}
 
+    def guards_covering(self, own, method, path):
+        """Returns all guards that cover a call of `own`, and that nobody has lifted by name."""
+        found = own.replaced(method) | own.missed(method, path)
+        if own.is_documented:
+            return found
+        takers = self.takers(method, path)
+        wider, above = None, set()
+        for route in reversed(takers[takers.index(own) :]):
+            served = method if method in route.methods else route.methods[0]
+            is_compared = wider and not route.is_documented and route.forwards(served)
+            lost = route.lost(served, above, wider) if is_compared else set()
+            wider, above = route, route.guards_below(served) | lost
+        for route, other, served, guards in self.pairs():
+            if (route, served) == (own, method) and self.is_next_wider_at_backend(own, other, method):
+                found |= own.lost(method, guards, other)
+        return found | above | ({"hidden"} if own in self.covers_document(at_backend=True) else set())
+
     def may_refuse_rest(self, own, method, cut):
         """Returns whether a stricter route may match the part of a path before its cut, or lie below it."""
 
@@ -393,7 +439,7 @@ class Model:
 
     def guards_at_backend(self, own, method, path):
         """Returns the guards of the routes that name a path at the backend of `own`. A route that has all paths of `own` does not count,
-        because must_refuse has checked that `own` states its exceptions."""
+        because `own` may lift its guards, as guards_covering describes."""
         naming = [route for route in self.routes if route.port == own.port and matches(route.backend_path, path)]
         nearest = min((rank(route.backend_path) for route in naming if method in route.methods), default=[3])
         found = set()
@@ -402,7 +448,7 @@ class Model:
                 continue
             if method in route.methods:
                 found |= route.guards_below(method)
-            elif route.is_documented:  # The document omits this method, which `warnings` covers.
+            elif route.is_documented:  # The document omits this method, which `faults` covers.
                 continue
             elif not any(
                 method in other.methods and (other.path, other.backend_path) == (route.path, route.backend_path)

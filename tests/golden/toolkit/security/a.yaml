@@ -8,9 +8,8 @@ paths:
   /root: {get: {}}
   /own: {get: {security: [{default-security-jwt: [own]}]}}
   /both: {get: {security: [{petstorejwt: [b]}, {default-security-jwt: [a]}]}}
-  /and: {get: {security: [{petstorejwt: [], default-security-jwt: []}]}}
   /scheme: {get: {security: [{oauth: [s]}]}}
-  /scope: {get: {x-scope: one, security: [{petstorejwt: [two]}]}}
+  /scope: {get: {x-scope: one}}
   /none: {get: {security: []}}
   /empty: {get: {security: [{}]}}
   /optional: {get: {security: [{}, {petstorejwt: []}]}}

@@ -83,36 +83,38 @@ test_what_is_missing_hides_nothing() {
 	fails_with 1 'found no OpenAPI document' toolkit check pod.yaml
 }
 
-# edits_warn: each line of the input is a sed script for the document, "|", and the codes of its warnings.
+# edits_warn: each line of the input is a sed script for the document, "|", and the codes of its diagnostics.
+# A code that begins with "!" is an error.
 edits_warn() {
 	local edit codes
 	repository
 	while IFS='|' read -r edit codes; do
 		sed "$edit" apis/store.yaml >new.yaml
 		fails cmp -s apis/store.yaml new.yaml
-		same "$edit 0 [$codes]" "$edit $(toolkit check new.yaml --format json | jq -j '.errors, " ", [.diagnostics[].code]' -c | tr -d '"')"
+		same "$edit [$codes]" "$edit $(toolkit check new.yaml --format json |
+			jq -c '[.diagnostics[] | if .severity == "error" then "!" + .code else .code end]' | tr -d '"')"
 	done
 }
 
-test_misspelt_and_misplaced_settings_warn() {
+test_misspelt_and_misplaced_settings_warn_and_such_guards_fail() {
 	edits_warn <<'END'
-$aSecurity: [staff: []]|UnknownField
+$aSecurity: [staff: []]|!UnknownField
 $awso2-mutual-ssl: mandatory|UnknownField
 $abasePath: /other|UnknownField
-$aX-WSO2-Mutual-SSL: mandatory|UnknownExtension
+$aX-WSO2-Mutual-SSL: mandatory|!UnknownExtension
 $ax-wso-transports: [https]|UnknownExtension
 $ax-ws02-throttling-tier: gold|UnknownExtension
-s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|UnknownExtension
-s/delete: {/&X-Scope: admin, x-throttle-tier: gold, /|UnknownExtension,UnknownExtension
+s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|!UnknownExtension,!UnknownExtension
+s/delete: {/&X-Scope: admin, x-throttle-tier: gold, /|!UnknownExtension,UnknownExtension
 $ax-ms-endpoints: 1\nx-aws-cors: 1\nX-Logo: 1\nx-scopes-bindings: 1\ntags: []|
-s/version: v1/&, x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
-s/^components:/&\n  security: [staff: []]/|ExtensionIgnored
-s/securitySchemes: {/&security: [staff: []], /|ExtensionIgnored
-s/^paths:/&\n  x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
-s/responses: {/&security: [staff: []], /|ExtensionIgnored
-s/200: {/&x-apim-request-hook: a.lua, /|ExtensionIgnored
-s/in: path/&, x-scope: admin/|ExtensionIgnored
-s,^paths:,&\n  /b: {$ref: '#/paths/~1search'\, security: [staff: []]},|ExtensionIgnored
+s/version: v1/&, x-wso2-mutual-ssl: mandatory/|!ExtensionIgnored
+s/^components:/&\n  security: [staff: []]/|!ExtensionIgnored
+s/securitySchemes: {/&security: [staff: []], /|!ExtensionIgnored
+s/^paths:/&\n  x-wso2-mutual-ssl: mandatory/|!ExtensionIgnored
+s/responses: {/&security: [staff: []], /|!ExtensionIgnored
+s/200: {/&x-apim-request-hook: a.lua, /|!ExtensionIgnored
+s/in: path/&, x-scope: admin/|!ExtensionIgnored
+s,^paths:,&\n  /b: {$ref: '#/paths/~1search'\, security: [staff: []]},|!ExtensionIgnored
 s/count:/security: {enum: [a]}, x-wso2-id: {}, &/; s/Location/x-wso2-id/|
 s/^components:/&\n  parameters: {x-scope: {name: x-scope, in: header}}/|
 END
@@ -123,7 +125,7 @@ test_security_without_effect_warns() {
 s/delete: {.*/delete: {x-scope: admin}/;/ security: /d;$ax-wso2-disable-security: true|SecurityNotUsable
 s/security: \[.*/x-auth-type: Application/;$ax-wso2-disable-security: true|SecurityNotUsable
 s/security: \[.*/x-auth-type: None/;$ax-wso2-disable-security: true|
-s/^    put:/&\n      x-auth-type: None/|SecurityNotUsable
+s/^    put:/&\n      x-auth-type: None/|!SecurityNotUsable
 s/^    put:/&\n      x-auth-type: None/;s/staff: \[write\]/default: [], api_key: []/|
 s/^    put:/&\n      x-auth-type: none/|UnknownValue
 / security: /d;$asecurity: [staff: []]\nx-wso2-disable-security: true|SecurityNotUsable
@@ -186,11 +188,11 @@ $ax-wso2-mode: Sidecar|
 END
 }
 
-test_a_script_that_no_document_names_warns() {
+test_a_script_that_no_document_names_is_refused() {
 	repository
 	sed -i '/security: \[/s/.*/      x-wso2-disable-security: true/' apis/store.yaml
 	echo 'return' >apis/tenant.lua
-	fails_with 0 'warning: tenant.lua: never runs' toolkit build apis out
+	fails_with 1 'tenant.lua: never runs' toolkit build apis out
 	echo 'x-apim-request-hook: tenant.lua' >>apis/store.yaml
 	same '' "$(toolkit build apis out 2>&1 >/dev/null)"
 }

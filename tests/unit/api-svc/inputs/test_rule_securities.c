@@ -62,7 +62,7 @@ static void a_rule_ends_the_warning_and_shows_in_the_portal(void **state UNUSED)
 	served_says(s, "Ready", "or correct spec.operations");
 }
 
-static void a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional(void **state UNUSED)
+static void a_pattern_in_a_match_is_refused_even_if_the_rule_is_optional(void **state UNUSED)
 {
 	static const char *const patterns[] = { "GET /ho*", "GET /hook/*", "* /hook", "tag:a*" };
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -76,8 +76,7 @@ static void a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional(void *
 		served_says(s, "Accepted", "* is not a pattern here");
 		served_spec(s, arena_printf(a, "{'operations':[{%s,'optional':true}]}", rule));
 		served_settle(s);
-		served_says(s, "Ready", "True");
-		served_says(s, "DocumentWarnings", "* is not a pattern here");
+		served_says(s, "Accepted", "* is not a pattern here");
 	}
 	served_spec(s, "{'operations':[{'match':'GET /later','hidden':true,'optional':true}]}");
 	served_settle(s);
@@ -152,7 +151,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
-		cmocka_unit_test(a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional),
+		cmocka_unit_test(a_pattern_in_a_match_is_refused_even_if_the_rule_is_optional),
 		cmocka_unit_test(the_status_names_a_rule_without_an_effect),
 		cmocka_unit_test(a_prefix_beside_a_wider_route_is_refused),
 		cmocka_unit_test(the_portal_shows_the_header_that_the_gateway_reads),

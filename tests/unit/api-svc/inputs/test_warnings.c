@@ -44,19 +44,19 @@ static const char *message(const struct plan *p)
 static void a_misspelt_extension_is_a_condition_and_an_event(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = decide(a, "x-wso2-mutual-sll: mandatory", NULL);
+	struct plan *p = decide(a, "x-wso2-throtling-tier: gold", NULL);
 
 	assert_string_equal(test_condition(p, "Accepted"), "True Valid");
 	assert_string_equal(test_condition(p, "DocumentWarnings"), "True UnknownExtension");
-	assert_non_null(strstr(message(p), "x-wso2-mutual-sll"));
+	assert_non_null(strstr(message(p), "x-wso2-throtling-tier"));
 	assert_int_equal(test_events(p, "UnknownExtension"), 1);
 }
 
 static void a_warning_is_said_once(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *first = decide(a, "x-wso2-mutual-sll: mandatory", NULL);
-	struct plan *second = decide(a, "x-wso2-mutual-sll: mandatory",
+	struct plan *first = decide(a, "x-wso2-throtling-tier: gold", NULL);
+	struct plan *second = decide(a, "x-wso2-throtling-tier: gold",
 		plan_status_json(first, json_array(a), json_array(a)));
 
 	assert_int_equal(test_events(second, "UnknownExtension"), 0);

@@ -8,6 +8,7 @@
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
+#define HOOK "x-apim-request-hook: a.lua"
 #define RULE "'operations':[{'match':'GET /x','timeoutSeconds':5}]"
 
 static bool verdict;
@@ -44,6 +45,7 @@ static struct served *accepted(struct arena *a, bool is_member)
 	served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'return'}");
 	served_spec(s, "{'definition':{'hooks':['hooks']}," RULE "}");
 	sharing_protect(s);
+	served_document(s, "v1", HOOK);
 	sharing_settle(s);
 	served_says(s, "Ready", "True");
 	return s;
@@ -80,10 +82,8 @@ static void changed_documents_hooks_routes_rules_and_settings_are_edits(void **s
 			assert_true(is_edit(s));
 			sharing_settle(s);
 		}
-		served_document(s, "v2", "");
+		served_document(s, "v2", HOOK);
 		assert_true(is_edit(s));
-		sharing_settle(s);
-		served_document(s, "v2", "x-apim-request-hook: a.lua");
 		sharing_settle(s);
 		served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'return nil'}");
 		assert_true(is_edit(s));
@@ -144,7 +144,7 @@ static void a_rollback_and_its_end_are_no_edits(void **state UNUSED)
 		struct served *s = accepted(a, is_member);
 		const char *first = arena_dup(a, json_get_str(served_status(s, "image"), "digest"));
 
-		served_document(s, "v2", "");
+		served_document(s, "v2", HOOK);
 		sharing_settle(s);
 		served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
 		assert_false(is_edit(s));

@@ -93,7 +93,7 @@ static void a_rollback_needs_the_hooks_of_its_image(void **state UNUSED)
 	const char *rollback = arena_printf(
 		a, "{'rollbackTo':'%s'}", json_get_str(served_status(s, "image"), "digest"));
 
-	served_document(s, "v2", "");
+	served_document(s, "v2", "x-apim-request-hook: a.lua");
 	sharing_settle(s);
 	served_spec(s, rollback);
 	sharing_settle_under_calls(s);

@@ -5,16 +5,16 @@
 #include "lib/json/json.h"
 #include "tests/support/unit.h"
 
-/* Returns the first note about an open operation with this backendPath, or NULL. */
+/* Returns the first note about an operation without scopes and with this backendPath, or NULL. */
 static const char *note_find(struct arena *a, const char *backend, const char *backend_path)
 {
 	const char *text = arena_printf(a,
 		"{openapi: 3.0.0, info: {title: T, version: v1}, x-wso2-basePath: /t, x-wso2-production-endpoints: {urls: ['%s']},"
-		"paths: {/public: {get: {}}, /admin: {get: {}}}}",
+		"paths: {/public: {get: {}}, /admin: {get: {x-apim-scopes: [a]}}}}",
 		backend);
 	const struct toolkit_document document = { .name = "doc", .text = text, .n = strlen(text) };
 	const struct json *fields = json_format(a,
-		"{'security':['s'],'operations':[{'match':'GET /public','open':true,'backendPath':%s}]}",
+		"{'security':['s'],'operations':[{'match':'GET /public','backendPath':%s}]}",
 		backend_path);
 	struct toolkit_scan scan;
 
@@ -32,8 +32,7 @@ static void a_backend_path_that_always_bypasses_a_guard_gets_a_note(void **state
 		const char *note = note_find(a, backends[i], "/admin");
 
 		assert_non_null(note);
-		assert_non_null(
-			strstr(note, "of GET /admin, and has a matching path at the backend"));
+		assert_non_null(strstr(note, "of GET /admin, whose path it has at the backend"));
 		assert_null(note_find(a, backends[i], "/other"));
 	}
 }

@@ -13,41 +13,41 @@ static const struct example {
 	const char *key;
 	const char *strict; /* this and the next are NULL if the key is absent */
 	const char *lax;
-	bool warns; /* of a wildcard, as 0.5.0 did */
+	bool is_noted; /* a wildcard that lacks the guard gets only a note */
 	const char *beside;
 } examples[] = {
-	{ "x-apim-hidden", "true", .warns = true },
-	{ "x-wso2-disable-security", "false", "true", .warns = true },
-	{ "x-auth-type", "Any", "None", .warns = true },
-	{ "x-apim-identify-callers", "true", .beside = OPEN },
+	{ "x-apim-hidden", "true", .lax = NULL },
+	{ "x-wso2-disable-security", "false", .lax = "true" },
+	{ "x-auth-type", "Any", .lax = "None" },
+	{ "x-apim-identify-callers", "true", .beside = OPEN, .is_noted = true },
 	{ "x-apim-sign-in", "true", .beside = OPEN },
 	{ "x-apim-sign-in", "true", .lax = "false" },
 	{ "x-apim-sign-in", NULL, .lax = "false" },
 	{ "x-apim-sign-in", NULL, .lax = "true" },
-	{ "x-apim-scopes", "[a]", .warns = true },
-	{ "x-scope", "a", .warns = true },
+	{ "x-apim-scopes", "[a]", .lax = NULL },
+	{ "x-scope", "a", .lax = NULL },
 	{ "x-wso2-scopes", "all", .beside = "security: [o: [a, b]]" },
-	{ "security", "[o: [a]]", "[o: []]", .warns = true },
-	{ "security", "[{o: [a], key: []}]", "[{o: [], key: []}]", .warns = true },
+	{ "security", "[o: [a]]", .lax = "[o: []]" },
+	{ "security", "[{o: [a], key: []}]", .lax = "[{o: [], key: []}]" },
 	{ "security", "[o: [a]]", .lax = "[o: [a, b]]" },
 	{ "security", "[staff: []]", .lax = NULL },
 	{ "security", "[o: []]", .lax = "[o: [], key: []]" },
 	{ "security", "[{o: [], key: []}]", .lax = "[o: []]" },
 	{ "security", "[o: [a], p: [b]]", .lax = "[o: [b], p: [a]]" },
 	{ "x-wso2-application-security", "{optional: false}", .lax = "{optional: true}" },
-	{ "x-apim-respond", "{status: 410}", .warns = true },
-	{ "x-apim-claims", "{role: [a]}", .warns = true },
-	{ "x-apim-tool", "{enabled: false}", .lax = NULL },
-	{ "x-apim-request-hook", "a.lua", .lax = NULL },
-	{ "x-apim-request-hook", "a.lua", .lax = "b.lua" },
-	{ "x-apim-response-hook", "a.lua", .lax = NULL },
-	{ "x-apim-rate-limits", "[a]", .warns = true },
-	{ "x-wso2-throttling-tier", "a", .lax = NULL },
-	{ "x-throttling-tier", "a", .lax = "Unlimited" },
-	{ "x-apim-max-body-size", "7", .warns = true },
-	{ "x-apim-validation", "{requests: enforce}", .lax = NULL },
-	{ "x-apim-validation", "{responses: enforce}", .lax = NULL },
-	{ "x-apim-validation", "{readOnly: refuse}", .lax = "{readOnly: allow}" },
+	{ "x-apim-respond", "{status: 410}", .lax = NULL },
+	{ "x-apim-claims", "{role: [a]}", .lax = NULL },
+	{ "x-apim-tool", "{enabled: false}", .is_noted = true },
+	{ "x-apim-request-hook", "a.lua", .is_noted = true },
+	{ "x-apim-request-hook", "a.lua", .lax = "b.lua", .is_noted = true },
+	{ "x-apim-response-hook", "a.lua", .is_noted = true },
+	{ "x-apim-rate-limits", "[a]", .lax = NULL },
+	{ "x-wso2-throttling-tier", "a", .is_noted = true },
+	{ "x-throttling-tier", "a", .lax = "Unlimited", .is_noted = true },
+	{ "x-apim-max-body-size", "7", .lax = NULL },
+	{ "x-apim-validation", "{requests: enforce}", .is_noted = true },
+	{ "x-apim-validation", "{responses: enforce}", .is_noted = true },
+	{ "x-apim-validation", "{readOnly: refuse}", .lax = "{readOnly: allow}", .is_noted = true },
 };
 
 static void each_extension_of_an_operation_is_a_guard_or_known_to_be_none(void **state UNUSED)
@@ -164,17 +164,17 @@ static void wildcard_check(struct arena *a, const struct example *e, bool is_wea
 			members_of(a, e, e->strict),
 			members_of(a, e, is_weaker ? e->lax : e->strict)),
 		"");
-	bool has_warning = false, has_note = false;
+	bool is_reported = false, has_note = false;
 	struct toolkit_scan scan;
 
-	toolkit_scan(a, &in, &scan);
+	toolkit_check_inputs(a, &in, &scan);
 	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
-		has_warning |= str_eq(d->code, "GuardDropped");
+		is_reported |= str_ends(d->code, "Dropped");
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		has_note |= strstr(note, "paths./f/*.get: lacks ") != NULL;
-	if (has_warning != (is_weaker && e->warns) || has_note != (is_weaker && !e->warns))
-		fail_msg("example %td (%s): warning %d, note %d", e - examples, e->key, has_warning,
-			has_note);
+	if (is_reported != (is_weaker && !e->is_noted) || has_note != (is_weaker && e->is_noted))
+		fail_msg("example %td (%s): reported %d, note %d", e - examples, e->key,
+			is_reported, has_note);
 }
 
 static void a_wildcard_is_compared_by_the_same_guards(void **state UNUSED)

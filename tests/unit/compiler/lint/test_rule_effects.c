@@ -130,7 +130,7 @@ static void each_field_of_a_rule_has_its_values_in_this_file(void **state UNUSED
 static void a_setting_needs_only_one_operation_on_which_it_has_an_effect(void **state UNUSED)
 {
 	static const char *const cases[][2] = {
-		{ X(ALLOW("10.1.0.0/16")) TAG(ALLOW("10.0.0.0/8")), "[0].sourceRanges: has no" },
+		{ X(ALLOW("10.0.0.0/8")) TAG(ALLOW("10.1.0.0/16")), "[0].sourceRanges: has no" },
 		{ TAG(ALLOW("10.0.0.0/8")) X(ALLOW("10.1.0.0/16")), "" },
 		{ TAG("retries: 1") X("retries: 2") TAG("retries: 3") "{match: GET /y, retries: 1}",
 			"[1].retries: has no" },

@@ -125,6 +125,12 @@ static void an_invalid_route_gets_one_message_with_the_line_to_write(void **stat
 		{ "{path: '/api/v[0-9]*'}", "write a path such as /api/*" },
 		{ "{path: '/shop(/|$)(.*)'}", "write a path such as /shop/*" },
 		{ "{path: '/shop/.+'}", "is a regular expression, which routes do not support; write a path such as /shop/*" },
+		{ "{path: '/api/(admin|internal)/*'}", "spec.routes[0].path: is \"/api/(admin|internal)/*\", which would be matched literally and not as a regular expression; write an entry for each path, or \"/api/{segment2}/*\"" },
+		{ "{path: '/api/v[0-9]/*'}", "matched literally" },
+		{ "{path: '/api/.+/*'}", "matched literally" },
+		{ "{path: '/login$', methods: [GET]}", "matched literally" },
+		{ "{path: /a/*}", "spec.operations[0].match: is", "{match: '/(b|c)/*', optional: true, scopes: [x]}" },
+		{ "{path: '/Products({id})/*'}, {path: /$metadata, methods: [GET]}, {path: /c++/*}, {path: /a%7Cb/*}" },
 		{ "{path: /a, methods: [GET], backendPath: /v1/*}", "only for a path that ends with /*" },
 	};
 
@@ -154,9 +160,19 @@ static void a_narrower_route_keeps_each_guard_or_states_its_exception(void **sta
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}", "spec.routes[1]: lacks" },
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}, {path: /acme/admin/*, " OFFICE "}" },
 		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*}", "spec.routes[1]: lacks the source ranges of the route GET /o/{id}, whose calls with more" },
-		{ "{path: '/o/{id}', methods: [GET], scopes: [x]}, {path: /o/*}", "warning: spec.routes[1].path: lacks the scope" },
+		{ "{path: '/o/{id}', methods: [GET], scopes: [x]}, {path: /o/*}", "spec.routes[1]: lacks the scope" },
 		{ "{path: '/o/{id}', methods: [GET], " OFFICE ", " APP "}, {path: /o/*, " WEB "}" },
 		{ "{path: '/{code}', methods: [GET]}, {path: /*, open: true}" },
+		/* The backend does not matter, except for a removed header. */
+		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, " WEB "}",
+		  "spec.routes[1]: lacks the claim \"sub\" of the route /a/*, " ELSEWHERE "; add claims: {\"sub\":[\"x\"]}" },
+		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, claims: {}, " WEB "}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/*, methods: [PUT], " WEB "}", ELSEWHERE },
+		{ "{path: /a/*, headers: {request: {fromClaims: {A: sub}}}}, {path: /a/b/*, " WEB "}", "spec.routes[1]: lacks the rule for the request header \"A\"" },
+		{ "{path: /a/*, headers: {request: {remove: [A]}}}, {path: /a/b/*}", "spec.routes[1]: lacks the rule for the request header \"A\"" },
+		{ "{path: /a/*, headers: {request: {remove: [A]}}}, {path: /a/b/*, headers: {response: {remove: [A]}}}", "spec.routes[1]: lacks" },
+		{ "{path: /a/*, headers: {request: {remove: [A]}}}, {path: /a/b/*, headers: {request: {}}}" },
+		{ "{path: /a/*, headers: {request: {remove: [A]}}}, {path: /a/b/*, " WEB "}" },
 	};
 
 	examples_check(NULL, examples, ARRAY_LEN(examples));
@@ -190,6 +206,14 @@ static void a_route_whose_calls_all_reach_a_stricter_backend_path_is_refused(voi
 		{ "{path: /a/*, " OFFICE "}, {path: /a/x/*, " ANYWHERE "}, {path: /b/*, backendPath: /a/x/y/*}" },
 		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backendPath: /*}" },
 		{ "{path: /api/*, backendPath: /v1/*}, {path: /api/p/*, methods: [GET], open: true, backendPath: /v1/p/*}" },
+		/* An alias states both the guard's field and its backendPath. */
+		{ "{path: /*, open: true}, {path: /api/*, backendPath: /*}",
+		  "spec.routes[0]: lacks the credentials of the route /api/*, whose path at the backend all its calls reach; "
+		  "add open: false to this route, or make it an exception with open: true, backendPath: \"/*\"" },
+		{ "{path: /*, open: true, backendPath: /*}, {path: /api/*, backendPath: /*}" },
+		{ "{path: /a/*, scopes: [x]}, {path: /b/*, backendPath: /a/*}", "spec.routes[1]: lacks the scope" },
+		{ "{path: /a/*, open: true}, {path: /api/*, backendPath: /*}" },
+		{ "{path: /old/*, respond: {status: 410}}, {path: /new/*, backendPath: /old/*, respond: {}}" },
 	};
 
 	examples_check(NULL, examples, ARRAY_LEN(examples));
@@ -206,23 +230,23 @@ static void a_route_neither_covers_a_document_nor_takes_its_guarded_calls(void *
 		{ "{path: /orders/export, methods: [GET], scopes: [read]}" },
 		{ "{path: /internal/status, methods: [GET]}", "lacks the setting hidden of GET /internal/*" },
 		{ "{path: /all/*, backendPath: /orders/7/*, open: true}" },
-		{ "{path: /site/*, backendPath: /*, open: true}", "warning: spec.routes[0].path: leads to /* at the document's backend, and so publishes the paths there that the document omits" },
+		{ "{path: /site/*, backendPath: /*, open: true}", "spec.routes[0].path: leads to /* at the document's backend, and so would publish the paths there that the document omits" },
 		{ "{path: /site/*, backendPath: /admin/*}", "leads to /admin/* at" },
 		{ "{path: /site/*, backendPath: /*, " WEB "}" },
 		{ "{path: /users, methods: [GET], backendPath: /admin/users}" },
-		{ "{path: /orders/export, methods: [GET], " WEB "}", "warning: spec.routes[0].scopes: lacks the scope \"read\" of GET /orders/{id}, " ELSEWHERE },
+		{ "{path: /orders/export, methods: [GET], " WEB "}", "spec.routes[0]: lacks the scope \"read\" of GET /orders/{id}, " ELSEWHERE },
 	};
 
 	examples_check(ORDERS, examples, ARRAY_LEN(examples));
 }
 
-static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
+static void a_lost_limit_or_fixed_header_gets_only_a_warning(void **state UNUSED)
 {
 #define EMBEDS "{path: /embed/*, backendPath: /app/*, headers: {request: {set: {X-Embed: a}}}}"
 #define MARKED "{path: /a/*, headers: {request: {set: {X-Zone: a}}}}"
 	static const char *const examples[][N_COLUMNS] = {
 		{ MARKED ", {path: /a/b/*}", "warning: spec.routes[1].headers: lacks the rule for the request header \"X-Zone\" of the route /a/*" },
-		{ "{path: /a/*, headers: {request: {remove: [A]}, response: {remove: [B]}}}, {path: /a/b/*}", "add headers: {request: {\"remove\":[\"A\"]}} to" },
+		{ "{path: /a/*, headers: {request: {set: {A: a}}, response: {remove: [B]}}}, {path: /a/b/*}", "add headers: {request: {\"set\":{\"A\":\"a\"}}} to" },
 		{ "{path: /*, headers: {response: {set: {Content-Security-Policy: a}}}}, {path: /a/*}" },
 		{ "{path: /*}, {path: /a/*, backendPath: /b/*, headers: {response: {remove: [Content-Disposition]}}}" },
 		{ MARKED ", {path: /a/b/*, headers: {}}" },
@@ -231,7 +255,7 @@ static void a_lost_limit_or_header_rule_gets_only_a_warning(void **state UNUSED)
 		{ MARKED ", {path: /b/*, backendPath: /a/*}", "all its calls reach; add headers: {request:" },
 		{ EMBEDS ", {path: /app/*}, {path: /*}",
 		  "spec.routes[1].headers: lacks the rule for the request header \"X-Embed\" of the route /embed/*, whose path at the backend all its calls reach; "
-		  "if that rule is meant only for /embed/*, make it an exception with headers: {}; otherwise add headers: {request:" },
+		  "if that rule is meant only for /embed/*, make it an exception with headers: {request: {}}; otherwise add headers: {request:" },
 		{ EMBEDS ", {path: /app/*, headers: {}}, {path: /*}" },
 		{ EMBEDS ", {path: /app/a/*, headers: {}}, {path: /*}", "some of its calls reach" },
 		{ EMBEDS ", {path: /app/*, methods: [GET], headers: {}}, {path: /*}", "some of its calls reach" },
@@ -246,14 +270,6 @@ static void a_route_that_probably_does_not_mean_what_it_says_gets_a_warning(void
 {
 #define SETS(value) "{path: /*, headers: {request: {set: {X-A: '" value "'}}}}"
 	static const char *const examples[][N_COLUMNS] = {
-		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, " WEB "}",
-		  "warning: spec.routes[1].claims: lacks the claim \"sub\" of the route /a/*, " ELSEWHERE "; add claims: {\"sub\":[\"x\"]}" },
-		{ "{path: /a/*, claims: {sub: [x]}}, {path: /a/b/*, claims: {}, " WEB "}" },
-		{ "{path: /a/*, " OFFICE "}, {path: /a/*, methods: [PUT], " WEB "}", ELSEWHERE },
-		{ "{path: /*, open: true}, {path: /api/*, backendPath: /*}",
-		  "warning: spec.routes[0].backendPath: lacks the credentials of the route /api/*, and reaches all of its paths at the backend; set open: false" },
-		{ "{path: /a/*, open: true}, {path: /api/*, backendPath: /*}" },
-		{ "{path: /old/*, respond: {status: 410}}, {path: /new/*, backendPath: /old/*, respond: {}}" },
 		/* A narrower route inherits no target. */
 		{ "{path: /a/*, backendPath: /v1/*}, {path: /a/B/*}",
 		  "warning: spec.routes[1].backendPath: is missing, so the backend gets another path than from the route /a/*; add backendPath: \"/v1/B/*\", or backendPath: \"/a/B/*\"" },
@@ -266,13 +282,7 @@ static void a_route_that_probably_does_not_mean_what_it_says_gets_a_warning(void
 		{ "{path: /a/*, " APP "}, {path: /a/b/*}" },
 		{ "{path: /a/*, " WEB ", backendPath: /*}, {path: /a/b/*, hidden: true}" },
 		{ "{path: /*, " WEB ", backendPath: /site/*}, {path: /a/*}" },
-		/* Other gateways' patterns and variables. */
-		{ "{path: '/api/(admin|internal)/*'}", "warning: spec.routes[0].path: is \"/api/(admin|internal)/*\", which is matched literally and not as a regular expression; write an entry for each path, or \"/api/{segment2}/*\"" },
-		{ "{path: '/api/v[0-9]/*'}", "matched literally" },
-		{ "{path: '/api/.+/*'}", "matched literally" },
-		{ "{path: '/login$', methods: [GET]}", "matched literally" },
-		{ "{path: /a/*}", "spec.operations[0].match: is", "{match: '/(b|c)/*', optional: true, scopes: [x]}" },
-		{ "{path: '/Products({id})/*'}, {path: /$metadata, methods: [GET]}, {path: /c++/*}, {path: /a%7Cb/*}" },
+		/* Other gateways' variables. */
 		{ SETS("$scheme://$host"), "warning: spec.routes[0].headers.request.set.X-A: has a variable of nginx" },
 		{ SETS("a ${tenant}"), "has a variable of nginx" },
 		{ "{path: /*, headers: {response: {set: {X-A: $http_origin}}}}", "has a variable of nginx" },
@@ -301,19 +311,19 @@ static void a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback(
 		{ "{path: /*}, {path: /a/*}", "spec.routes[1]: lacks the setting hidden", "{match: DELETE /*, hidden: true}" },
 		{ "{path: /a/*, methods: [GET]}, {path: /a/b/*, hidden: false}", NULL, "{match: '*', hidden: false}, {match: GET /a/*, hidden: true}" },
 		{ INTERNAL },
-		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*}", "warning: spec.routes[2].hidden: lacks the setting hidden of the route /a/b/*" },
+		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*}", "spec.routes[2]: lacks the setting hidden of the route /a/b/*" },
 		{ INTERNAL ", {path: /c/*, backendPath: /v1/b/x/*, hidden: false}" },
 	};
 
 	examples_check(NULL, examples, ARRAY_LEN(examples));
 }
 
-static void a_scope_that_a_prefix_once_replaced_makes_no_list_invalid(void **state UNUSED)
+static void a_rule_for_a_prefix_lifts_no_scope_of_a_wider_route(void **state UNUSED)
 {
 #define USER "{match: /a/*, scopes: [user]}"
 	static const char *const examples[][N_COLUMNS] = {
 		{ "{path: /a/*}, {path: /a/b/*, scopes: [admin]}", NULL, USER },
-		{ "{path: /a/b/*, scopes: [admin]}, {path: /a/b/c/*}", "warning: spec.routes[1].scopes: lacks the scope \"admin\" of the route /a/b/*, whose calls it takes; add scopes: [\"admin\"]", USER },
+		{ "{path: /a/b/*, scopes: [admin]}, {path: /a/b/c/*}", "spec.routes[1]: lacks the scope \"admin\" of the route /a/b/*, whose calls it takes; add scopes: [\"admin\"]", USER },
 		{ "{path: /a/b/*, scopes: [admin]}, {path: /a/b/c/*, scopes: []}", NULL, USER },
 		{ "{path: /a/b/*, scopes: [admin]}, {path: /c/*, backendPath: /a/b/c/*}", "spec.routes[1]: lacks the scope", USER },
 	};
@@ -407,12 +417,12 @@ int main(void)
 		cmocka_unit_test(a_backend_is_recognized_by_each_of_its_names),
 		cmocka_unit_test(a_route_whose_calls_all_reach_a_stricter_backend_path_is_refused),
 		cmocka_unit_test(a_route_neither_covers_a_document_nor_takes_its_guarded_calls),
-		cmocka_unit_test(a_lost_limit_or_header_rule_gets_only_a_warning),
+		cmocka_unit_test(a_lost_limit_or_fixed_header_gets_only_a_warning),
 		cmocka_unit_test(a_policy_that_closes_a_route_makes_no_list_invalid),
 		cmocka_unit_test(a_route_that_probably_does_not_mean_what_it_says_gets_a_warning),
 		cmocka_unit_test(
 			a_closed_route_guards_the_routes_below_it_unless_it_is_the_fallback),
-		cmocka_unit_test(a_scope_that_a_prefix_once_replaced_makes_no_list_invalid),
+		cmocka_unit_test(a_rule_for_a_prefix_lifts_no_scope_of_a_wider_route),
 		cmocka_unit_test(validation_without_a_document_gets_a_warning),
 		cmocka_unit_test(a_star_in_the_value_of_when_gets_a_note),
 		cmocka_unit_test(a_response_rule_for_long_caching_gets_a_note),

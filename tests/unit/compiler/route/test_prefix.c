@@ -132,43 +132,41 @@ static void a_prefix_that_holds_for_all_its_calls_is_accepted(void **state UNUSE
 		assert_compiles(cases[i], true);
 }
 
-static void a_prefix_that_misses_a_route_with_parameters_gets_a_warning(void **state UNUSED)
+static void a_prefix_that_misses_a_route_with_parameters_is_refused(void **state UNUSED)
 {
 #define ITEMS "routes: [path: /admin/settings/*, {path: '/{kind}/{id}', methods: [GET, DELETE]}"
 	static const char *const cases[][3] = {
 		{ NULL, ITEMS "], " GUARD,
-			"warning: " MISSED "the route GET,DELETE /{kind}/{id} takes; "
-			"add the route {path: \"/admin/{id}\", methods: [GET, DELETE]}" },
+			MISSED "the route GET,DELETE /{kind}/{id} takes; "
+			       "add the route {path: \"/admin/{id}\", methods: [GET, DELETE]}" },
 		{ NULL, ITEMS ", {path: '/admin/{id}', methods: [GET, DELETE]}], " GUARD, "" },
 		{ NULL, "routes: [path: /admin/x/*, path: '/{t}/files/*'], " GUARD,
 			"{path: \"/admin/files/*\"" },
 		{ NULL, "routes: [path: /admin/*, path: '/{t}/files/*'], " GUARD, "" },
 	};
+	static const char *const without_guard[] = { NULL, ITEMS "], " RULE("retries: 1"),
+		"warning: " MISSED };
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
-		assert_compiles(cases[i], true);
+		assert_compiles(cases[i], !*cases[i][2]);
+	assert_compiles(without_guard, true);
 }
 
-static void a_released_optional_rule_leaves_its_api_valid(void **state UNUSED)
+static void an_optional_rule_that_would_not_apply_is_refused(void **state UNUSED)
 {
-	static const char *const inert[] = { "open: true", "security: [jobs], scopes: [a]",
-		"signIn: true", "backendPath: /v1/*, scopes: [a]", "tool: {name: a}, scopes: [a]" };
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct toolkit_diagnostics found;
-	const struct contract *c;
+#define INERT "spec.operations[0].match: \"/admin/*\" matches no operation"
+	static const char *const cases[][3] = {
+		{ USERS, OPTIONAL("open: true"), INERT },
+		{ USERS, OPTIONAL("security: [jobs], scopes: [a]"), INERT },
+		{ USERS, OPTIONAL("signIn: true"), INERT },
+		{ USERS, OPTIONAL("backendPath: /v1/*, scopes: [a]"), INERT },
+		{ USERS, OPTIONAL("tool: {name: a}, scopes: [a]"), INERT },
+		{ USERS ", /*: {get: {}}", OPTIONAL("scopes: [a]"), MISSED "GET /*" },
+		{ "/*: {get: {}}", OPTIONAL("scopes: [a]"), MISSED "GET /*" },
+	};
 
-	for (size_t i = 0; i < ARRAY_LEN(inert); i++) {
-		c = compile(a, USERS, arena_printf(a, OPTIONAL("%s"), inert[i]), &found);
-		assert_reported(a, &found, inert[i],
-			"warning: spec.operations[0].match: \"/admin/*\" matches no operation");
-		assert_string_equal(guarded_paths(a, c), "");
-		assert_true(c->apis->paths->operations->secured);
-	}
-	c = compile(a, USERS ", /*: {get: {}}", OPTIONAL("scopes: [a]"), &found);
-	assert_reported(a, &found, "a wildcard", "warning: " MISSED "GET /*");
-	assert_string_equal(guarded_paths(a, c), "/admin/users ");
-	assert_non_null(compile(a, "/*: {get: {}}", OPTIONAL("scopes: [a]"), &found));
-	assert_reported(a, &found, "only a wildcard", "warning: " MISSED "GET /*");
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_compiles(cases[i], false);
 }
 
 int main(void)
@@ -177,8 +175,8 @@ int main(void)
 		cmocka_unit_test(a_prefix_selects_whole_segments),
 		cmocka_unit_test(a_prefix_that_would_open_or_miss_calls_is_refused),
 		cmocka_unit_test(a_prefix_that_holds_for_all_its_calls_is_accepted),
-		cmocka_unit_test(a_prefix_that_misses_a_route_with_parameters_gets_a_warning),
-		cmocka_unit_test(a_released_optional_rule_leaves_its_api_valid),
+		cmocka_unit_test(a_prefix_that_misses_a_route_with_parameters_is_refused),
+		cmocka_unit_test(an_optional_rule_that_would_not_apply_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,30 +70,30 @@ static void a_wildcard_needs_the_rules_of_its_sibling(void **state UNUSED)
 {
 	static const char paths[] =
 		"'/f/{p}': {get: {}}, /f/*: {get: {tags: [t]}}, /y: {get: {tags: [t]}}";
-	static const char refused[] = "d:1: paths./f/*.get: would bypass";
-	static const char warned[] = "warning: paths./f/*.get: lacks";
+	static const char refused[] = "d:1: paths./f/*.get: lacks";
 	/* The settings of the sibling, a further rule, and the result. */
 	static const char *const cases[][3] = {
 		{ "security: [jobs]", "", refused },
 		{ "security: [jobs]", "{match: GET /f/*, open: false}", refused },
 		{ "security: [jobs]", "{match: GET /f/*, security: [jobs]}", "" },
-		{ "security: [jobs]", "{match: GET /f/*, security: [users]}", warned },
-		{ "security: [jobs]", "{match: GET /f/*, open: true}", warned },
-		{ "security: [jobs]", "{match: GET /f/*, respond: {status: 404}}", warned },
-		{ "retries: 0", "{match: GET /f/*, security: [jobs]}", warned },
+		{ "security: [jobs]", "{match: GET /f/*, security: [users]}", "" },
+		{ "security: [jobs]", "{match: GET /f/*, open: true}", "" },
+		{ "security: [jobs]", "{match: GET /f/*, respond: {status: 404}}", "" },
+		{ "retries: 0", "{match: GET /f/*, security: [jobs]}", "" },
 		{ RANGE("10.0.0.0/8"), "", refused },
 		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, open: true}", refused },
 		{ RANGE("10.0.0.0/8"), "{match: 'tag:t', " RANGE("10.0.0.0/9") "}", "" },
 		{ RANGE("10.0.0.0/8"), "{match: 'tag:t', " RANGE("10.0.0.0/7") "}", refused },
-		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, " RANGE("10.0.0.0/7") "}", warned },
+		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, " RANGE("10.0.0.0/7") "}", "" },
 		{ "respond: {status: 410}", "", refused },
 		{ "respond: {status: 410}", "{match: GET /f/*, respond: {}}", "" },
-		{ "respond: {status: 410}, scopes: [a]", "{match: GET /f/*, respond: {}}", warned },
+		{ "respond: {status: 410}, scopes: [a]", "{match: GET /f/*, respond: {}}",
+			refused },
 		{ "scopes: [a]", "{match: GET /f/*, scopes: []}", "" },
-		{ "scopes: [a]", "{match: 'tag:t', scopes: []}", warned },
+		{ "scopes: [a]", "{match: 'tag:t', scopes: []}", refused },
 		{ "claims: {a: [b]}", "{match: GET /f/*, claims: {}}", "" },
 		{ "rateLimits: [a]", "{match: GET /f/*, rateLimits: []}", "" },
-		{ "respond: {status: 410}, hidden: true", "", warned },
+		{ "respond: {status: 410}, hidden: true", "", refused },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 
@@ -108,14 +108,13 @@ static void a_wildcard_needs_the_rules_of_its_sibling(void **state UNUSED)
 	assert_check(paths,
 		USERS
 		"operations: [{match: '*', open: true}, {match: 'GET /f/{p}', open: false, security: [jobs]}]",
-		"set open: true");
+		"exception with open: true");
 }
 
 static void only_the_operation_that_moves_to_a_guarded_path_is_refused(void **state UNUSED)
 {
 	static const char paths[] = "/x: {get: {}}, /api/x: {get: {}}";
-	static const char refused[] =
-		"d:1: paths./x.get: would bypass the source ranges of GET /api/x";
+	static const char refused[] = "d:1: paths./x.get: lacks the source ranges of GET /api/x";
 #define GUARDED(path) "{match: GET " path ", " RANGE("10.0.0.0/8") "}"
 	static const char *const cases[][2] = {
 		{ GUARDED("/api/x") ", {match: GET /x, backendPath: /api/x}", refused },

@@ -320,7 +320,8 @@ static void a_header_stays_withheld_if_its_operation_is_not_forwarded(void **sta
 static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
 {
 	static const char paths[] = "'/f/{p}': {get: {}}, /f/*: {get: {}}";
-	static const char refused[] = "would bypass the rule for the request header \"A\"";
+	static const char refused[] =
+		"d:1: paths./f/*.get: lacks the rule for the request header \"A\"";
 	/* The headers of the sibling, those of the wildcard, and the result. */
 	static const char *const cases[][3] = {
 		{ SETS("request", "A: b"), "retries: 1", refused },
@@ -328,8 +329,7 @@ static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
 		{ "headers: {request: {fromClaims: {A: sub}}}", SETS("response", "A: b"), refused },
 		{ SETS("request", "A: b"), SETS("request", "a: b"), "" },
 		{ SETS("request", "A: b"), "headers: {request: {}}", "" },
-		{ SETS("request", "A: b"), SETS("request", "B: b"),
-			"warning: paths./f/*.get: lacks" },
+		{ SETS("request", "A: b"), SETS("request", "B: b"), "" },
 		{ SETS("response", "A: b"), "retries: 1", "" },
 	};
 

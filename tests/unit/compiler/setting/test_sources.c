@@ -40,7 +40,7 @@ struct api {
 struct result {
 	const struct contract *contract;
 	const char *text; /* shows the guards of POST /a */
-	const char *warnings;
+	const char *reports;
 	const char *changes;
 };
 
@@ -98,7 +98,7 @@ static struct result compiled(struct arena *a, struct api api)
 		"policy_guard: *limit, policy_other: *limit]}}";
 	const struct toolkit_document d = document_of(a, &api);
 	struct toolkit_inputs in = { 0 }, pod = { 0 };
-	struct result r = { .warnings = "", .changes = "" };
+	struct result r = { .reports = "", .changes = "" };
 	struct toolkit_scan scan;
 	const char *text;
 	struct err err;
@@ -108,24 +108,27 @@ static struct result compiled(struct arena *a, struct api api)
 	in.n_documents = 1;
 	in.fields = fields_of(a, api.members);
 	in.settings.validate_requests = api.members[SWITCH] != NULL;
-	toolkit_scan(a, &in, &scan);
+	toolkit_check_inputs(a, &in, &scan);
 	vec_foreach (const struct toolkit_diagnostic *, x, &scan.diagnostics.list)
-		if (str_eq(x->code, "GuardDropped") || x->severity == TOOLKIT_ERROR)
-			r.warnings = arena_printf(
-				a, "%s%s\n", r.warnings, toolkit_diagnostic_text(a, x));
+		if (str_eq(x->code, "SettingDropped") || x->severity == TOOLKIT_ERROR)
+			r.reports =
+				arena_printf(a, "%s%s\n", r.reports, toolkit_diagnostic_text(a, x));
 	vec_foreach (const struct toolkit_change *, c, &scan.changes)
 		r.changes = arena_printf(a, "%s%s\n", r.changes, c->text);
 	in.fields = scan.fields;
 	text = stage_text(a, &in);
 	assert_true(stage_read(a, text, strlen(text), &pod, &err));
 	assert_true(bundle_read(a, bundle_text(a, &in, &err), &pod, &err));
+	pod.is_accepted_revision = true;
 	r.contract = toolkit_compile(a, &pod, &(struct toolkit_diagnostics){ 0 });
 	if (!r.contract)
-		fail_msg("%s\n%s\n%s", d.text, text, r.warnings);
+		fail_msg("%s\n%s\n%s", d.text, text, r.reports);
 	text = toolkit_contract_text(a, r.contract);
 	r.text = arena_printf(a, "%s%s%s", toolkit_show(a, r.contract), text,
 		body_is_enforced(r.contract->apis) ? "body enforced" : "");
 	r.contract = contract_load(a, text, strlen(text), &err);
+	/* An accepted revision refuses calls exactly if the edit is refused. */
+	assert_int_equal(strstr(text, "\"refused\":true") != NULL, scan.diagnostics.errors > 0);
 	return r;
 }
 
@@ -147,27 +150,27 @@ static const struct guard {
 	const char *sign;   /* in the result's text while the guard applies */
 	const char *naming; /* a value that names the guard, and ends it */
 	const char *beside; /* one that does not name it; NULL: there is none */
-	/* The released ways in which that one drops it, as "first>second". */
-	const char *warned;
-	const char *warning;
+	/* The pairs in which that one drops it with an error or a warning, as "first>second". */
+	const char *reported;
+	const char *message;
 	const char *silent; /* a list of its own for one operation, or instead of a default */
 } guards[] = {
 	{ "x-apim-validation", "{requests: enforce}", "body enforced", "{requests: report}",
 		.beside = "{responses: report}" },
 	{ "x-apim-headers", "{request: {fromClaims: {X-User: sub}}}", "X-User from claim sub",
 		"{request: {fromClaims: {X-User: name}}}", "{response: {set: {X-A: b}}}", BY_FIELD,
-		.warning = "\"X-User\" does not apply, because spec.headers" },
+		.message = "\"X-User\" would not apply, because spec.headers" },
 	{ "x-apim-headers", "{request: {remove: [X-Role]}}", "X-Role removed", "{}",
-		"{request: {remove: [Via]}}", BY_FIELD, .warning = "\"X-Role\"" },
+		"{request: {remove: [Via]}}", BY_FIELD, .message = "\"X-Role\"" },
 	{ "x-apim-headers", "{response: {set: {X-Frame-Options: DENY}}}", "DENY",
 		"{response: {set: {X-Frame-Options: SAMEORIGIN}}}", "{response: {set: {X-A: b}}}",
-		BY_FIELD, .warning = "\"X-Frame-Options\"" },
+		BY_FIELD, .message = "warning: x-apim-headers.response: \"X-Frame-Options\"" },
 	{ "x-apim-source-ranges", "{allow: [10.1.0.0/16]}", "10.1.0.0/16", "{allow: [0.0.0.0/0]}",
-		"{deny: [10.2.0.0/16]}", BY_FIELD, .warning = "\"allow\"" },
+		"{deny: [10.2.0.0/16]}", BY_FIELD, .message = "\"allow\"" },
 	{ "x-apim-source-ranges", "{deny: [10.1.0.0/16]}", "10.1.0.0/16", "{deny: []}",
-		"{deny: [10.2.0.0/16]}", BY_FIELD, .warning = "\"10.1.0.0/16\"" },
+		"{deny: [10.2.0.0/16]}", BY_FIELD, .message = "\"10.1.0.0/16\"" },
 	{ "x-apim-claims", "{roles: [admin]}", "roles=admin", "{}", "{tenant: [red]}",
-		BY_RULE " " BY_ALL, .warning = "\"roles\"" },
+		BY_RULE " " BY_ALL, .message = "\"roles\"" },
 	{ "x-apim-scopes", "[admin]", "\"admin\"", "[]", "[read]", BY_ALL, "\"admin\"", BY_RULE },
 	{ "x-apim-rate-limits", "[guard]", "guard: 1 in", "[]", "[other]", "root>field " BY_ALL,
 		"\"guard\"", BY_RULE " default>root default>field" },
@@ -211,7 +214,7 @@ static void pair_check(
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *pair = arena_printf(a, "%s>%s", source_names[first], source_names[second]);
-	const bool is_warned = strstr(given(g->warned), pair);
+	const bool is_reported = strstr(given(g->reported), pair);
 	struct api api = { 0 };
 	struct result r;
 	bool is_kept;
@@ -221,11 +224,11 @@ static void pair_check(
 	r = compiled(a, api);
 	is_kept = g->sign ? strstr(r.text, g->sign) != NULL
 			  : !r.contract->apis->allows_encoded_slashes;
-	if (is_kept == (is_warned || strstr(given(g->silent), pair)))
+	if (is_kept == (is_reported || strstr(given(g->silent), pair)))
 		fail_msg("%s, %s: %s is %s beside %s", g->extension, pair, g->value,
 			is_kept ? "kept" : "lost", value);
 	if (second > first)
-		text_has(r.warnings, is_warned ? g->warning : "");
+		text_has(r.reports, is_reported ? g->message : "");
 }
 
 static void a_source_drops_a_guard_only_by_naming_it_or_in_a_listed_way(void **state UNUSED)
@@ -242,18 +245,18 @@ static void a_source_drops_a_guard_only_by_naming_it_or_in_a_listed_way(void **s
 
 /* ---- single cases ---- */
 
-static void the_warning_has_the_line_and_ends_when_the_guard_is_named(void **state)
+static void the_error_has_the_line_and_ends_when_the_guard_is_named(void **state)
 {
 	struct api api = { .members = { [OPERATION] = "security: [default-security-jwt: [admin]]",
 				   [ALL] = "scopes: [read]" } };
 
-	text_has(compiled(*state, api).warnings,
-		"doc:6: warning: paths./a.post.security: \"admin\" does not apply, because spec.operations[0].scopes");
+	text_has(compiled(*state, api).reports,
+		"doc:6: paths./a.post.security: \"admin\" would not apply, because spec.operations[0].scopes");
 	api.members[RULE] = "scopes: []";
-	text_has(compiled(*state, api).warnings, "");
+	text_has(compiled(*state, api).reports, "");
 	api.members[RULE] = NULL;
 	api.members[ALL] = "scopes: [read, admin]";
-	text_has(compiled(*state, api).warnings, "");
+	text_has(compiled(*state, api).reports, "");
 }
 
 static void a_default_for_cors_applies_whole_or_not_at_all(void **state)
@@ -283,7 +286,7 @@ static void a_default_that_would_make_the_api_invalid_yields_alone(void **state)
 	text_has(r.changes, "mcp: the default does not apply");
 }
 
-static void a_wildcard_that_is_weaker_than_its_sibling_warns(void **state)
+static void a_wildcard_that_is_weaker_than_its_sibling_is_reported(void **state)
 {
 	static const char *const cases[][3] = {
 		{ "", "x-wso2-disable-security: true", "lacks the credentials of PUT /f/{p}" },
@@ -301,7 +304,7 @@ static void a_wildcard_that_is_weaker_than_its_sibling_warns(void **state)
 		for (int is_weaker = 0; is_weaker < 2; is_weaker++) {
 			api.paths = arena_printf(*state, "'/f/{p}': {put: {%s}}, /f/*: {put: {%s}}",
 				cases[i][0], cases[i][is_weaker]);
-			text_has(compiled(*state, api).warnings, is_weaker ? cases[i][2] : "");
+			text_has(compiled(*state, api).reports, is_weaker ? cases[i][2] : "");
 		}
 }
 
@@ -388,10 +391,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_source_drops_a_guard_only_by_naming_it_or_in_a_listed_way),
-		WITH_ARENA(the_warning_has_the_line_and_ends_when_the_guard_is_named),
+		WITH_ARENA(the_error_has_the_line_and_ends_when_the_guard_is_named),
 		WITH_ARENA(a_default_for_cors_applies_whole_or_not_at_all),
 		WITH_ARENA(a_default_that_would_make_the_api_invalid_yields_alone),
-		WITH_ARENA(a_wildcard_that_is_weaker_than_its_sibling_warns),
+		WITH_ARENA(a_wildcard_that_is_weaker_than_its_sibling_is_reported),
 		WITH_ARENA(a_removed_operation_is_hidden_unless_an_added_path_takes_it),
 		WITH_ARENA(a_removed_operation_hides_all_segments_of_its_parameter),
 	};
