@@ -47,8 +47,8 @@ here=$(dirname "$(readlink -f "$0")")
 # shellcheck source=env.sh
 . "$here/env.sh"
 
-KEYCLOAK=org.keycloak:keycloak-quarkus-dist:26.5.6:zip
-KEYCLOAK_SHA256=490189d9dff05272432d51f71a069462eeca97f2920a694d539a1e6c26a5a347
+KEYCLOAK=org.keycloak:keycloak-quarkus-dist:26.7.3:zip
+KEYCLOAK_SHA256=27a6535553c3cdcd083872ba40629efafb3475e3b758e0c6f691395561dd0f1f
 KEYCLOAK_BUILD=(--db=dev-mem) # in memory: an instance leaves nothing behind
 MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
 MOTO=(moto==5.2.5 flask==3.1.3 flask-cors==6.0.5)
