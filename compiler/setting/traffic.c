@@ -179,6 +179,16 @@ void traffic_read_redirects(const struct setting *s)
 	setting_traffic(s)->redirects = value_flag(s->r, s->p) ? REDIRECTS_ALL : REDIRECTS_NONE;
 }
 
+void traffic_read_preserve_host(const struct setting *s)
+{
+	setting_traffic(s)->preserve_host = value_flag(s->r, s->p) ? TOGGLE_ON : TOGGLE_OFF;
+}
+
+void traffic_read_buffer_requests(const struct setting *s)
+{
+	setting_traffic(s)->buffer_requests = value_flag(s->r, s->p) ? TOGGLE_ON : TOGGLE_OFF;
+}
+
 struct json *traffic_cache_as_field(struct reader *r, struct place p)
 {
 	return json_format(r->a, "{'maxSeconds':%d}", (int)cache_extension_read(r, p));

@@ -17,6 +17,8 @@ void traffic_read_body_size(const struct setting *s);
 void traffic_read_cors(const struct setting *s);
 void traffic_read_cache(const struct setting *s);
 void traffic_read_redirects(const struct setting *s);
+void traffic_read_preserve_host(const struct setting *s);
+void traffic_read_buffer_requests(const struct setting *s);
 
 /* Converts x-wso2-response-cache to the form of the field responseCache. */
 struct json *traffic_cache_as_field(struct reader *r, struct place p);

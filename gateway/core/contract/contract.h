@@ -312,6 +312,13 @@ enum redirect_rewriting {
 	REDIRECTS_NONE,
 };
 
+/* A boolean setting whose default depends on the call. */
+enum toggle {
+	TOGGLE_UNSET,
+	TOGGLE_ON,
+	TOGGLE_OFF,
+};
+
 /* The settings that apply once a call is routed, and that a rule may change. The compiler resolves
  * them, so an operation has either its API's struct or a complete one of its own. */
 struct contract_traffic {
@@ -321,14 +328,14 @@ struct contract_traffic {
 			   */
 	struct contract_codes retry_codes; /* from a rule; the API's are in its endpoints */
 	enum redirect_rewriting redirects;
+	enum toggle buffer_requests; /* see gateway/nginx/body/hold.h */
+	enum toggle preserve_host;   /* see verdict_preserves_host */
 	/* NULL leaves CORS to the backend. Read it through operation_cors. */
 	struct contract_cors *cors;
 	bool replaces_cors;    /* `cors` is a rule's, and applies instead of the API's */
-	bool buffers_requests; /* a body of unknown length is read before it is forwarded */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
 	bool forwards_by_default; /* only a policy's default asks for that. Never written */
-	bool preserves_host;
 	bool rewrites_cookie_paths;
 };
 

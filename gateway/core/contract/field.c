@@ -121,6 +121,9 @@ static bool value_read(struct loader *l, const struct row *r, const struct json 
 	case ROW_FLAG:
 		*(bool *)to = json_is_true(v);
 		return json_is_bool(v) || field_bad(l, r->key, "true or false");
+	case ROW_TOGGLE:
+		*(enum toggle *)to = json_is_true(v) ? TOGGLE_ON : TOGGLE_OFF;
+		return json_is_bool(v) || field_bad(l, r->key, "true or false");
 	case ROW_NUMBER:
 		if (!json_int(v, &n) || n < r->min || n > r->max)
 			return err_set(l->err, ERR_INVALID,
@@ -254,6 +257,9 @@ static struct json *value_write(struct arena *a, const struct contract *c, const
 		return p ? json_string(a, p) : NULL;
 	case ROW_FLAG:
 		return forced || *(const bool *)from ? json_boolean(a, *(const bool *)from) : NULL;
+	case ROW_TOGGLE:
+		n = *(const enum toggle *)from;
+		return n == TOGGLE_UNSET ? NULL : json_boolean(a, n == TOGGLE_ON);
 	case ROW_NUMBER:
 	case ROW_INDEX:
 		n = number_load(from, r->size);

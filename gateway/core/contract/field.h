@@ -54,6 +54,7 @@ bool field_list(struct loader *l, const struct json *o, const char *key, size_t 
 enum row_type {
 	ROW_TEXT,      /* const char *, of max bytes, or else CONTRACT_MAX_TEXT */
 	ROW_FLAG,      /* bool */
+	ROW_TOGGLE,    /* enum toggle, written as a boolean */
 	ROW_NUMBER,    /* an integer from min to max; unsigned unless it has 64 bits */
 	ROW_WORD,      /* an enum, written as words[value]; there are max words */
 	ROW_INDEX,     /* size_t, into a list of the contract; absent is SIZE_MAX */

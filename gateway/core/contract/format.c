@@ -202,11 +202,11 @@ static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 	{ "requestHeaders", ROW_POINTER, ONE(in request_headers), .form = &request_headers_form }, \
 	{ "responseHeaders", ROW_POINTER, ONE(in response_headers), .form = &response_headers_form }, \
 	{ "cacheSeconds", ROW_NUMBER, ONE(in cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) }, \
-	{ "bufferRequests", ROW_FLAG, ONE(in buffers_requests) }, \
+	{ "bufferRequests", ROW_TOGGLE, ONE(in buffer_requests) }, \
 	{ "compression", ROW_FLAG, ONE(in compresses) }, \
 	{ "rewriteRedirects", ROW_WORD, ONE(in redirects), WORDS(redirect_rewritings, "all or none") }, \
 	{ "forwardToken", ROW_FLAG, ONE(in forwards_token) }, \
-	{ "preserveHost", ROW_FLAG, ONE(in preserves_host) }, \
+	{ "preserveHost", ROW_TOGGLE, ONE(in preserve_host) }, \
 	{ "rewriteCookiePaths", ROW_FLAG, ONE(in rewrites_cookie_paths) }
 
 #define OF struct contract_traffic

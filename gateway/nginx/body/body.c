@@ -554,7 +554,7 @@ ngx_int_t body_await_length(ngx_http_request_t *r, struct apim *m UNUSED, struct
 	const struct contract_operation *op = ctx->verdict.operation;
 	size_t max_bytes = MAX_BUFFERED_BYTES;
 
-	if (!r->headers_in.chunked || !op || !op->traffic->buffers_requests || ctx->is_read ||
+	if (!r->headers_in.chunked || !op || op->traffic->buffer_requests != TOGGLE_ON || ctx->is_read ||
 		ctx->is_grpc || ctx->is_websocket)
 		return NGX_OK;
 	if (op->max_body_bytes > 0)
