@@ -314,7 +314,7 @@ spec:
                   minItems: 1
                   maxItems: 100
                   items: {type: integer, minimum: 400, maximum: 599}
-                bufferRequests: {type: boolean, description: "Read a request body of unknown length, of up to 8 MiB, and send it to the backend with Content-Length. Defaults to false."}
+                bufferRequests: {type: boolean, description: "Whether a request body of unknown length reaches the backend with Content-Length. true reads the whole body, and refuses one above 8 MiB. false streams it at once. By default, the body gets a length if it ends soon, and is otherwise streamed."}
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                 mcp:
                   type: object
@@ -428,7 +428,7 @@ spec:
                         maxItems: 100
                         items: {type: integer, minimum: 400, maximum: 599}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
-                      bufferRequests: {type: boolean, description: "Read a request body of unknown length, of up to 8 MiB, and send it to the backend with Content-Length. Defaults to false."}
+                      bufferRequests: {type: boolean, description: "Whether a request body of unknown length reaches the backend with Content-Length. true reads the whole body, and refuses one above 8 MiB. false streams it at once. By default, the body gets a length if it ends soon, and is otherwise streamed."}
                       forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
                       signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag or prefix."}
@@ -568,7 +568,7 @@ spec:
                         maxItems: 100
                         items: {type: integer, minimum: 400, maximum: 599}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
-                      bufferRequests: {type: boolean, description: "Read a request body of unknown length, of up to 8 MiB, and send it to the backend with Content-Length. Defaults to false."}
+                      bufferRequests: {type: boolean, description: "Whether a request body of unknown length reaches the backend with Content-Length. true reads the whole body, and refuses one above 8 MiB. false streams it at once. By default, the body gets a length if it ends soon, and is otherwise streamed."}
                       forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                       validation:
                         type: object

@@ -19,6 +19,7 @@ const struct fault faults[] = {
 	{ 429, "Too Many Requests", "Too many requests from this address have failed" },
 	{ 500, "Internal Server Error", "The gateway could not process the request" },
 	{ 501, "Not Implemented", "The request asks for what is not supported" },
+	{ 502, "Bad Gateway", "The backend's response cannot be passed on" },
 	{ 503, "Service Unavailable", "The gateway cannot take this request now" },
 	{ 505, "HTTP Version Not Supported", "The gateway speaks HTTP/1.1 and HTTP/2" },
 	{ 101503, "Runtime Error", "Error connecting to the back end" },

@@ -404,6 +404,11 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_ENDPOINT_TIMEOUT] = { .status = 500,
 		.code = 101503,
 		.reason = "backend timed out" },
+	[REFUSAL_BODY_NOT_READ] = { .status = 502,
+		.code = 502,
+		.reason = "backend did not read the body",
+		.description = "The backend has responded without reading the request's body. "
+			       "Send its length in Content-Length" },
 	[REFUSAL_NO_EXAMPLE] = { .status = 404,
 		.code = 404,
 		.reason = "no such example",

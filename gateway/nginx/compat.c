@@ -3,6 +3,7 @@
  * comments here explain the behaviour of nginx that it relies on. */
 #include "gateway/nginx/compat.h"
 
+#include <linux/sockios.h>
 #include <nginx.h>
 
 #include "gateway/nginx/context.h"
@@ -355,6 +356,33 @@ bool compat_upstream_request_rebuild(ngx_http_request_t *r)
 	rc = u->create_request(r);
 	u->cacheable = is_cacheable;
 	return rc == NGX_OK;
+}
+
+/* ngx_http_read_client_request_body clears the flag for a body whose reading has begun. */
+bool compat_upstream_stream_body(ngx_http_request_t *r)
+{
+	r->request_body_no_buffering = 1;
+	return compat_upstream_request_rebuild(r);
+}
+
+/* ngx_http_upstream_next does not repeat these methods once the request is sent. */
+bool compat_upstream_is_done_with_body(const ngx_http_request_t *r)
+{
+	const ngx_http_upstream_t *u = r->upstream;
+
+	return u && u->request_body_sent &&
+	       (u->header_sent || r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH));
+}
+
+/* The packet with the response acknowledges all that the backend's kernel has received. */
+bool compat_upstream_has_delivered_body(const ngx_http_request_t *r)
+{
+	const ngx_connection_t *c = r->upstream->peer.connection;
+	int unacknowledged = 0;
+
+	if (c)
+		(void)ioctl(c->fd, SIOCOUTQ, &unacknowledged);
+	return r->upstream->request_body_sent && unacknowledged == 0;
 }
 
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r)

@@ -133,6 +133,16 @@ bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 /* Returns whether the request's body has been sent, so that no buffer of nginx refers to it. */
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 
+/* Returns whether the body has been sent, and no further attempt will send it again. */
+bool compat_upstream_is_done_with_body(const ngx_http_request_t *r);
+
+/* Returns whether the whole body has reached the backend's machine. Call it from a header filter. */
+bool compat_upstream_has_delivered_body(const ngx_http_request_t *r);
+
+/* Makes proxy_pass stream a body of which a part has been read, beginning with the buffers of
+ * compat_request_body_set. Call it when the balancer initialises the peer. */
+bool compat_upstream_stream_body(ngx_http_request_t *r);
+
 /* Makes proxy_pass send the rest of the request's body although the response has begun. nginx would
  * stop as soon as the backend's socket is full. Call it once, from a header filter. */
 void compat_upstream_upload_continue(ngx_http_request_t *r, struct arena *a);

@@ -8,6 +8,7 @@
 #include "gateway/nginx/auth/revocation_files.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
+#include "gateway/nginx/body/hold.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/mcp.h"
 #include "gateway/nginx/client/budget.h"
@@ -289,7 +290,7 @@ static const struct {
 	{ request_run_hooks, true },
 	{ request_validate_hooked, true },
 	{ meter_measure_request, false },
-	{ body_await_length, false },
+	{ hold_await_length, false },
 	{ upstream_await_body, false },
 	{ upstream_select, false },
 	{ request_choose_location, false },

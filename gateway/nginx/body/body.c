@@ -10,13 +10,10 @@
 #include "gateway/nginx/pod_memory.h"
 
 enum {
-	PROGRESS_MS = 10 * 1000, /* in which a body has to grow by */
-	PROGRESS_BYTES = 4096,
 	FIRST_BYTES = 4096,
 	UNCOUNTED_BYTES = 16 * 1024, /* a small body never waits: nginx's own buffers are larger */
 	MAX_WAIT_MS = 10 * 1000,     /* for memory, all pauses of a body together */
 	RETRY_MS = 10,		     /* another worker may have returned memory */
-	MAX_BUFFERED_BYTES = 8 * 1024 * 1024, /* for `bufferRequests` */
 };
 
 static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bodies first */
@@ -195,8 +192,10 @@ void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes)
 }
 
 /* glibc raises its thresholds to the largest block that was freed, and then keeps twice that. */
-static void large_blocks_unmap_when_freed(void)
+void body_prepare_heap(size_t block_bytes)
 {
+	if (block_bytes <= BODY_MAX_BYTES)
+		return;
 	(void)mallopt(M_MMAP_THRESHOLD, BODY_MAX_BYTES);
 	(void)mallopt(M_TRIM_THRESHOLD, 2 * BODY_MAX_BYTES);
 }
@@ -248,8 +247,7 @@ static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 	if (!buffer_has_headroom(b, room) ||
 		!share_take(b->block->share, counted - b->block->counted, buffer_spare(b, room)))
 		return false;
-	if (room > BODY_MAX_BYTES)
-		large_blocks_unmap_when_freed();
+	body_prepare_heap(room);
 	b->at = b->block->bytes = realloc(b->block->bytes, room);
 	if (!b->at)
 		abort();
@@ -383,7 +381,7 @@ static void pause_end(struct body_state *s, bool has_memory)
 	s->waited_ms += ngx_current_msec - s->paused_at_ms;
 	ngx_http_set_log_request(c->log, r);
 	if (has_memory) {
-		ngx_add_timer(s->progress, PROGRESS_MS);
+		ngx_add_timer(s->progress, BODY_PROGRESS_MS);
 		r->read_event_handler = read_more;
 		read_more(r);
 	} else {
@@ -491,10 +489,10 @@ static void progress_check(ngx_event_t *ev)
 	struct ctx *ctx = ev->data;
 	ngx_connection_t *c = ctx->request->connection;
 
-	if (ctx->is_read ||
-		state_of(ctx)->request_body.n - state_of(ctx)->progress_bytes >= PROGRESS_BYTES) {
+	if (ctx->is_read || state_of(ctx)->request_body.n - state_of(ctx)->progress_bytes >=
+				    BODY_PROGRESS_BYTES) {
 		state_of(ctx)->progress_bytes = state_of(ctx)->request_body.n;
-		ngx_add_timer(ev, PROGRESS_MS);
+		ngx_add_timer(ev, BODY_PROGRESS_MS);
 	} else if (!ctx->request->header_sent) {
 		ctx->reason = "body too slow";
 		c->timedout = 1;
@@ -510,23 +508,27 @@ static void begin(ngx_http_request_t *r)
 	state_of(ctx)->progress = arena_alloc(ctx->arena, sizeof(*state_of(ctx)->progress));
 	*state_of(ctx)->progress =
 		(ngx_event_t){ .handler = progress_check, .data = ctx, .log = ngx_cycle->log };
-	ngx_add_timer(state_of(ctx)->progress, PROGRESS_MS);
+	ngx_add_timer(state_of(ctx)->progress, BODY_PROGRESS_MS);
 	r->read_event_handler = read_more;
 	read_more(r);
 }
 
-static ngx_int_t body_read(struct ctx *ctx, size_t max_bytes)
+ngx_int_t body_read_unbuffered(ngx_http_request_t *r, void (*begun)(ngx_http_request_t *r))
 {
-	ngx_http_request_t *r = ctx->request;
 	ngx_int_t rc;
 
-	state_of(ctx)->max_bytes = max_bytes;
 	r->request_body_no_buffering = 1;
-	rc = ngx_http_read_client_request_body(r, begin);
+	rc = ngx_http_read_client_request_body(r, begun);
 	if (rc >= NGX_HTTP_SPECIAL_RESPONSE)
 		return rc;
 	ngx_http_finalize_request(r, NGX_DONE);
 	return NGX_DONE;
+}
+
+static ngx_int_t body_read(struct ctx *ctx, size_t max_bytes)
+{
+	state_of(ctx)->max_bytes = max_bytes;
+	return body_read_unbuffered(ctx->request, begin);
 }
 
 ngx_int_t body_wait(struct ctx *ctx, const struct wait *w)
@@ -549,14 +551,10 @@ ngx_int_t body_wait_if_room(struct ctx *ctx)
 	return body_read(ctx, n);
 }
 
-ngx_int_t body_await_length(ngx_http_request_t *r, struct apim *m UNUSED, struct ctx *ctx)
+ngx_int_t body_wait_for_length(struct ctx *ctx, size_t max_bytes)
 {
 	const struct contract_operation *op = ctx->verdict.operation;
-	size_t max_bytes = MAX_BUFFERED_BYTES;
 
-	if (!r->headers_in.chunked || !op || op->traffic->buffer_requests != TOGGLE_ON || ctx->is_read ||
-		ctx->is_grpc || ctx->is_websocket)
-		return NGX_OK;
 	if (op->max_body_bytes > 0)
 		max_bytes = ngx_min(max_bytes, (size_t)op->max_body_bytes);
 	state_of(ctx)->is_for_length = true;

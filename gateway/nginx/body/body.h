@@ -1,10 +1,16 @@
 /* Holds bodies in memory. A request's body is read in full if it is validated, if a hook needs it,
- * if the backend needs its length, or if it is small and its call may be retried. All other bodies
- * are streamed. */
+ * under `bufferRequests: true`, or if it is small and its call may be retried. All other bodies
+ * are streamed, unless hold.h can give them a length. */
 #ifndef GATEWAY_NGINX_BODY_BODY_H
 #define GATEWAY_NGINX_BODY_BODY_H
 
 #include "gateway/nginx/context.h"
+
+/* A request's body makes progress while it grows by that many bytes in each such period. */
+enum {
+	BODY_PROGRESS_BYTES = 4096,
+	BODY_PROGRESS_MS = 10 * 1000,
+};
 
 /* The reference-counted memory of one body. It counts against the client's memory budget until it
  * is freed. */
@@ -27,11 +33,17 @@ ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
  * NGX_OK and leaves the body unread if there is no room. */
 ngx_int_t body_wait_if_room(struct ctx *ctx);
 
-/* Implements `bufferRequests` as a step of request.c: reads a body of unknown length, so that the
- * backend gets Content-Length. */
-ngx_int_t body_await_length(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
+/* Works like body_wait for `bufferRequests: true`. The operation's own limit applies, too. */
+ngx_int_t body_wait_for_length(struct ctx *ctx, size_t max_bytes);
 
-/* Returns the description for a 413 if body_await_length was reading the body, or else NULL. */
+/* Starts reading the body piece by piece, and calls `begun`, which may resume the request. A step
+ * of request.c returns the result. */
+ngx_int_t body_read_unbuffered(ngx_http_request_t *r, void (*begun)(ngx_http_request_t *r));
+
+/* Makes a block of that size go back to the kernel when it is freed. */
+void body_prepare_heap(size_t block_bytes);
+
+/* Returns the description for a 413 if body_wait_for_length was reading the body, or else NULL. */
 const char *body_size_advice(const struct ctx *ctx);
 
 /* Appends a chain's bytes to the buffer, up to `most` bytes in total. On failure, *ret_status is

@@ -10,6 +10,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/forward.h"
 #include "gateway/nginx/body/body.h"
+#include "gateway/nginx/body/hold.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/overload/sockets.h"
@@ -82,7 +83,7 @@ ngx_int_t upstream_await_body(ngx_http_request_t *r, struct apim *m UNUSED, stru
 	const struct verdict *v = &ctx->verdict;
 	const off_t declared = r->headers_in.content_length_n;
 
-	if (declared < 0 || declared > MAX_REPEATED_BODY_BYTES || ctx->is_read ||
+	if (declared < 0 || declared > MAX_REPEATED_BODY_BYTES || r->request_body ||
 		!method_may_be_repeated(r) || (retries_of(v) == 0 && !v->endpoint->failover))
 		return NGX_OK;
 	return body_wait_if_room(ctx);
@@ -505,7 +506,8 @@ static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *
 
 	(void)us;
 	if (!p || (p->awaits_miss && !peer_admit_miss(p)) ||
-		(r->cache && !cache_forward_conditions(r)))
+		(r->cache && !cache_forward_conditions(r)) ||
+		(hold_has_become_stream(ctx) && !compat_upstream_stream_body(r)))
 		return NGX_ERROR;
 	compat_upstream_intercept(r, response_is_accepted, head_grow);
 	u->peer.data = p;

@@ -33,7 +33,7 @@ def a_body_of_unknown_length_gets_a_length_where_requests_are_buffered(world, _,
     gateway, edit = serve(world, is_member)
     on, off, other = {"bufferRequests": True}, {"bufferRequests": False}, {"path": "/other/*", "open": True}
     for routes, fields in (
-        ([ALL | on, other], {}),
+        ([ALL | on, other | off], {}),
         ([ALL, other | off], on),
         ([ALL, other], {"operations": [{"match": "POST /*"} | on, {"match": "/other/*"} | off]}),
     ):

@@ -1,0 +1,272 @@
+#include "gateway/nginx/body/hold.h"
+
+#include "gateway/core/validate/media.h"
+#include "gateway/nginx/body/body.h"
+#include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/pod_memory.h"
+
+enum {
+	MAX_HELD_BYTES = 8 * 1024 * 1024,
+	HOLD_MS = 2000,
+	GROWTH_BYTES = 16 * 1024,
+	SENT_CHECK_MS = 50,
+};
+
+struct hold {
+	ngx_buf_t buf;	       /* the held bytes, which nginx consumes as it sends them */
+	size_t counted;	       /* the bytes that are charged to the pod's budget */
+	size_t *of_client;     /* the same for all holds of the caller's address */
+	size_t progress_bytes; /* the body's size at the timer's last check */
+	ngx_event_t timer;
+	bool is_document; /* it has no time limit while it makes progress */
+	bool is_stream;
+};
+
+static struct hold *hold_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_HOLD];
+}
+
+/* ---- media types ---- */
+
+static struct span media_type(const ngx_http_request_t *r)
+{
+	const ngx_table_elt_t *h = r->headers_in.content_type;
+
+	return media_essence(h ? span_of_ngx(&h->value) : span_of(""));
+}
+
+static bool type_is_rpc_stream(struct span type)
+{
+	return span_starts_nocase(type, "application/connect+");
+}
+
+/* Returns whether a backend can use a body of this type only as a whole. */
+static bool type_is_document(struct span type)
+{
+	if (span_is_nocase(type, "application/stream+json"))
+		return false;
+	return media_format_of(type) != MEDIA_OTHER || media_fit(span_of("*/xml"), type) > 0 ||
+	       media_fit(span_of("*+xml"), type) > 0;
+}
+
+/* ---- memory ---- */
+
+static size_t held_bytes(const struct hold *h)
+{
+	return (size_t)(h->buf.last - h->buf.start);
+}
+
+static void memory_free(struct hold *h)
+{
+	free(h->buf.start);
+	h->buf.start = h->buf.pos = h->buf.last = h->buf.end = NULL;
+	if (h->counted > 0)
+		pod_memory_return(h->counted);
+	*h->of_client -= h->counted;
+	h->counted = 0;
+}
+
+/* Charges n more bytes, if half of the budget stays free. An address with other holds leaves some
+ * more, so that it cannot make the bodies of other callers lose their length. */
+static bool memory_take(struct hold *h, size_t n)
+{
+	const size_t budget = pod_memory_budget();
+	const size_t spare = budget / 2 + ngx_min(*h->of_client - h->counted, budget / 32);
+
+	if (!headroom_has(n, HEADROOM_REFUSE_BUSY) || !pod_memory_take(n, spare))
+		return false;
+	*h->of_client += n;
+	h->counted += n;
+	return true;
+}
+
+/* Makes room for a body of n bytes. Its first GROWTH_BYTES are not charged, because nginx's own
+ * buffers for a stream are as large. */
+static bool memory_grow(struct hold *h, size_t n)
+{
+	const size_t room = ngx_align(n, (size_t)GROWTH_BYTES);
+	const size_t used = held_bytes(h);
+
+	if (n <= (size_t)(h->buf.end - h->buf.start))
+		return true;
+	if (n > MAX_HELD_BYTES || (room > GROWTH_BYTES && !memory_take(h, room - h->counted)))
+		return false;
+	body_prepare_heap(room);
+	h->buf.start = h->buf.pos = realloc(h->buf.start, room);
+	if (!h->buf.start)
+		abort();
+	h->buf.last = h->buf.start + used;
+	h->buf.end = h->buf.start + room;
+	return true;
+}
+
+static size_t chain_bytes(const ngx_chain_t *in)
+{
+	size_t n = 0;
+
+	for (; in; in = in->next)
+		n += (size_t)ngx_buf_size(in->buf);
+	return n;
+}
+
+/* Moves all bytes of the chain into the hold, or none. */
+static bool chain_take(struct hold *h, const ngx_chain_t *in)
+{
+	if (!memory_grow(h, held_bytes(h) + chain_bytes(in)))
+		return false;
+	for (; in; in = in->next) {
+		if (in->buf->last > in->buf->pos)
+			h->buf.last = ngx_cpymem(
+				h->buf.last, in->buf->pos, (size_t)(in->buf->last - in->buf->pos));
+		in->buf->pos = in->buf->last;
+	}
+	return true;
+}
+
+/* ---- after the hold ---- */
+
+/* Frees the held bytes once no attempt can need them, because a stream may never end and a response
+ * may take minutes. nginx reports neither moment. */
+static void sent_check(ngx_event_t *timer)
+{
+	const struct ctx *ctx = timer->data;
+	struct hold *h = hold_of(ctx);
+
+	if (h->is_stream ? h->buf.pos == h->buf.last
+			 : compat_upstream_is_done_with_body(ctx->request))
+		memory_free(h);
+	else
+		ngx_add_timer(timer, SENT_CHECK_MS);
+}
+
+/* Hands the held bytes and the buffers of `rest` to proxy_pass, and resumes the request. */
+static void hold_end(struct ctx *ctx, ngx_chain_t *rest)
+{
+	ngx_http_request_t *r = ctx->request;
+	struct hold *h = hold_of(ctx);
+	ngx_chain_t *link = ngx_alloc_chain_link(r->pool);
+
+	r->read_event_handler = ngx_http_block_reading;
+	if (h->timer.timer_set)
+		ngx_del_timer(&h->timer);
+	if (!link) {
+		ngx_http_finalize_request(r, NGX_HTTP_INTERNAL_SERVER_ERROR);
+		return;
+	}
+	*link = (ngx_chain_t){ &h->buf, rest };
+	compat_request_body_set(r, held_bytes(h) > 0 ? link : rest);
+	h->is_stream = r->reading_body;
+	if (!h->is_stream)
+		r->headers_in.content_length_n = (off_t)chain_bytes(link);
+	h->timer.handler = sent_check;
+	h->timer.cancelable = 1;
+	if (h->counted > 0)
+		ngx_add_timer(&h->timer, SENT_CHECK_MS);
+	r->write_event_handler = ngx_http_core_run_phases;
+	ngx_http_core_run_phases(r);
+}
+
+/* ---- during the hold ---- */
+
+/* Ends the request with an error. It lasts while the rest of its body is discarded. */
+static void hold_fail(struct ctx *ctx, ngx_int_t status)
+{
+	struct hold *h = hold_of(ctx);
+
+	if (h->timer.timer_set)
+		ngx_del_timer(&h->timer);
+	memory_free(h);
+	ctx->request->read_event_handler = ngx_http_block_reading;
+	ngx_http_finalize_request(ctx->request, status);
+}
+
+/* Takes what has arrived, and ends the hold if the body is complete or does not fit. */
+static void hold_read(ngx_http_request_t *r)
+{
+	struct ctx *ctx = ctx_get(r);
+	ngx_chain_t *in = compat_request_body_take(r);
+
+	while (chain_take(hold_of(ctx), in)) {
+		if (!r->reading_body) {
+			hold_end(ctx, NULL);
+			return;
+		}
+		const ngx_int_t rc = ngx_http_read_unbuffered_request_body(r);
+
+		if (rc >= NGX_HTTP_SPECIAL_RESPONSE) {
+			hold_fail(ctx, rc);
+			return;
+		}
+		in = compat_request_body_take(r);
+		if (rc == NGX_AGAIN && !in)
+			return;
+	}
+	hold_end(ctx, in);
+}
+
+static void time_check(ngx_event_t *timer)
+{
+	struct ctx *ctx = timer->data;
+	ngx_connection_t *c = ctx->request->connection;
+	struct hold *h = hold_of(ctx);
+
+	if (ctx->request->header_sent) /* the gateway has ended the call for another reason */
+		return;
+	if (h->is_document && held_bytes(h) - h->progress_bytes >= BODY_PROGRESS_BYTES) {
+		h->progress_bytes = held_bytes(h);
+		ngx_add_timer(timer, BODY_PROGRESS_MS);
+		return;
+	}
+	ngx_http_set_log_request(c->log, ctx->request);
+	hold_end(ctx, NULL);
+	ngx_http_run_posted_requests(c);
+}
+
+static void hold_begin(ngx_http_request_t *r)
+{
+	struct hold *h = hold_of(ctx_get(r));
+
+	ngx_add_timer(&h->timer, h->is_document ? BODY_PROGRESS_MS : HOLD_MS);
+	r->read_event_handler = hold_read;
+	hold_read(r);
+}
+
+static void hold_free(void *ctx)
+{
+	struct hold *h = hold_of(ctx);
+
+	if (h->timer.timer_set)
+		ngx_del_timer(&h->timer);
+	memory_free(h);
+}
+
+static ngx_int_t hold_start(struct ctx *ctx)
+{
+	struct hold *h = ctx_state(ctx, FEATURE_HOLD, sizeof(*h), hold_free);
+
+	h->buf.memory = 1;
+	h->of_client = &budget_of(ctx->client)->unsized;
+	h->timer = (ngx_event_t){ .handler = time_check, .data = ctx, .log = ngx_cycle->log };
+	h->is_document = type_is_document(media_type(ctx->request));
+	return body_read_unbuffered(ctx->request, hold_begin);
+}
+
+ngx_int_t hold_await_length(ngx_http_request_t *r, struct apim *m UNUSED, struct ctx *ctx)
+{
+	const struct contract_operation *op = ctx->verdict.operation;
+
+	if (!r->headers_in.chunked || !op || ctx->is_read || ctx->is_grpc || ctx->is_websocket ||
+		op->traffic->buffer_requests == TOGGLE_OFF || type_is_rpc_stream(media_type(r)))
+		return NGX_OK;
+	if (op->traffic->buffer_requests == TOGGLE_ON)
+		return body_wait_for_length(ctx, MAX_HELD_BYTES);
+	return hold_of(ctx) ? NGX_OK : hold_start(ctx);
+}
+
+bool hold_has_become_stream(const struct ctx *ctx)
+{
+	return hold_of(ctx) && hold_of(ctx)->is_stream;
+}
