@@ -25,6 +25,7 @@
 #include "api-svc/pod/client_cas.h"
 #include "api-svc/pod/credentials.h"
 #include "api-svc/pod/deny_lists.h"
+#include "api-svc/pod/host_routing.h"
 #include "api-svc/pod/mounts.h"
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/telemetry.h"
@@ -146,6 +147,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = health_check_need, .apply = health_check_apply },
 	{ OF_PODS, .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ OF_API, .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },
+	{ OF_ALL, .need = host_routing_need, .fill = host_routing_fill },
 	{ OF_API, .need = backend_pods_need, .finish = backend_pods_report },
 	{ OF_PODS, .apply = networkpolicy_apply },
 	{ OF_ALL, .read = volumes_read, .need = volumes_need, .finish = volumes_record },

@@ -198,6 +198,7 @@ struct index {
 	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* lib/plan/mark.h */
 	uint64_t listed;      /* bit set: listed at least once */
+	bool lacks_mesh;      /* the cluster does not serve Istio's kinds */
 	bool may_lack_portal; /* false saves the search for an API with an old record of the portal
 			       */
 	bool leading;

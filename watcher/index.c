@@ -241,6 +241,17 @@ static void sweep(struct index *ix, enum kind kind, const char *ns)
 	arena_reset(ix->scratch);
 }
 
+/* The gateways' pods must know that Istio has been installed, before they get its sidecar. The list
+ * of a kind that is not served has no version. */
+static void mesh_follow(struct index *ix, const char *version)
+{
+	const bool lacked_mesh = ix->lacks_mesh;
+
+	ix->lacks_mesh = graph_version_parse(version) == 0;
+	if (lacked_mesh && !ix->lacks_mesh)
+		index_force_gateways(ix);
+}
+
 void index_list_ended(struct index *ix, enum kind kind, const char *version)
 {
 	bool complete = index_is_complete(ix);
@@ -249,6 +260,8 @@ void index_list_ended(struct index *ix, enum kind kind, const char *version)
 		return;
 	advance(ix, kind, version);
 	sweep(ix, kind, NULL);
+	if (kind == KIND_ISTIO_GATEWAY)
+		mesh_follow(ix, version);
 	/* What was deleted before we began to watch left no trace. */
 	if (!(ix->listed & KIND_BIT(kind)))
 		mark(ix, graph_version_parse(version));

@@ -86,6 +86,9 @@ void index_lead(struct index *ix, bool leading);
  * namespace's document of policies, which an object that is gone may have left behind. */
 void index_compare_all(struct index *ix);
 
+/* Reconciles every API and SharedGateway, for a change that their dependencies do not show. */
+void index_force_gateways(struct index *ix);
+
 /* Lets time pass: looks again at those whose patience ended. Returns ms until it has something to
  * do again, at most `most`. */
 int index_tick(struct index *ix, int most);

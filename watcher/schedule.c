@@ -118,6 +118,18 @@ void index_compare_all(struct index *ix)
 	arena_reset(ix->scratch);
 }
 
+void index_force_gateways(struct index *ix)
+{
+	static const enum kind kinds[] = { KIND_API, KIND_SHARED_GATEWAY };
+
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
+		for (struct node *n = ix->nodes[kinds[i]]; n; n = n->hh.next)
+			if (n->root && !n->root->gone) {
+				n->root->forced = true;
+				compare_root(ix, n->root);
+			}
+}
+
 /* Empties the queues, except for deletions, which a later resync could not find again. */
 static void stop_leading(struct index *ix)
 {

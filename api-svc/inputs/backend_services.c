@@ -54,14 +54,25 @@ static bool host_parse(const struct inputs *in, const char *host, struct service
 		       str_eq(rest, ".svc.cluster.local."));
 }
 
-/* Excludes the Services of TargetEndpoints, which have their own check, and under tenant isolation
- * those of other namespaces. */
-static bool service_is_checked(const struct inputs *in, struct ref ref)
+/* Returns the TargetEndpoint whose Service this is, or NULL. */
+static const struct backend *backend_find(const struct inputs *in, struct ref ref)
 {
 	vec_foreach (const struct backend *, b, &in->backends)
 		if (str_eq(b->ref.ns, ref.ns) && str_eq(b->ref.name, ref.name))
-			return false;
+			return b;
+	return NULL;
+}
+
+/* Under tenant isolation, the Services of other namespaces are not read. */
+static bool service_may_be_read(const struct inputs *in, struct ref ref)
+{
 	return str_eq(ref.ns, in->ns) || !in->conf.tenant_isolation;
+}
+
+/* Excludes the Services of TargetEndpoints, which have their own check. */
+static bool service_is_checked(const struct inputs *in, struct ref ref)
+{
+	return !backend_find(in, ref) && service_may_be_read(in, ref);
 }
 
 static bool service_is_gateway(const struct inputs *in, struct ref ref)
@@ -107,10 +118,10 @@ static bool service_hides_pods(const struct inputs *in, struct ref ref)
 {
 	const struct json *spec =
 		json_get(world_get(in->world, ref.kind, ref.ns, ref.name), "spec");
+	const struct backend *b = backend_find(in, ref);
 
-	vec_foreach (const struct backend *, b, &in->backends)
-		if (b->has_workload && str_eq(b->ref.ns, ref.ns) && str_eq(b->ref.name, ref.name))
-			return true;
+	if (b && b->has_workload)
+		return true;
 	return spec && !service_is_gateway(in, ref) &&
 	       !str_eq(json_get_str(spec, "clusterIP"), "None") &&
 	       !str_eq(json_get_str(spec, "type"), "ExternalName");
@@ -164,7 +175,7 @@ static struct json *hosts_json(const struct inputs *in)
 	return json_len(hosts) > 0 ? hosts : NULL;
 }
 
-static const struct json *hosts_stored(const struct inputs *in)
+const struct json *backend_services_hosts(const struct inputs *in)
 {
 	return json_path(in->world->root, "status", STATUS_HOSTS, NULL);
 }
@@ -204,7 +215,7 @@ static void service_need(const struct inputs *in, struct ref ref, struct needs *
 
 void backend_services_need(const struct inputs *in, struct needs *n)
 {
-	json_foreach (host, hosts_stored(in)) {
+	json_foreach (host, backend_services_hosts(in)) {
 		struct service_host h;
 
 		if (json_str(host) && host_parse(in, json_str(host), &h) &&
@@ -213,11 +224,52 @@ void backend_services_need(const struct inputs *in, struct needs *n)
 	}
 }
 
+void backend_services_need_host(const struct inputs *in, const char *host, struct needs *n)
+{
+	struct service_host h;
+
+	if (!host_parse(in, host, &h) || service_is_gateway(in, h.ref))
+		return;
+	const struct backend *b = backend_find(in, h.ref);
+
+	if (b ? !b->has_workload : service_may_be_read(in, h.ref))
+		service_need(in, h.ref, n);
+}
+
+bool backend_services_have(const struct inputs *in, const char *host)
+{
+	struct service_host h;
+
+	return host_parse(in, host, &h) &&
+	       (!h.may_be_external || backend_find(in, h.ref) ||
+		       world_get(in->world, KIND_SERVICE, h.ref.ns, h.ref.name));
+}
+
+bool backend_services_may_be_proxy(const struct inputs *in, const char *host)
+{
+	struct service_host h;
+
+	if (host_is_alias(in, host))
+		return true;
+	if (!host_parse(in, host, &h) || service_is_gateway(in, h.ref))
+		return false;
+	const struct backend *b = backend_find(in, h.ref);
+	const struct world_list *sample = namespace_sample(in, h.ref.ns);
+	const struct json *service = world_get(in->world, KIND_SERVICE, h.ref.ns, h.ref.name);
+
+	if (b && b->has_workload)
+		return b->is_serverless;
+	if (!service)
+		return (!b && !service_may_be_read(in, h.ref)) || (sample && sample->is_denied);
+	return str_eq(json_get_str(json_get(service, "spec"), "type"), "ExternalName") ||
+	       meta_label(service, "serving.knative.dev/route");
+}
+
 struct vec backend_services_local(const struct inputs *in)
 {
 	struct vec names = { 0 };
 
-	json_foreach (host, hosts_stored(in)) {
+	json_foreach (host, backend_services_hosts(in)) {
 		struct service_host h;
 
 		if (json_str(host) && host_parse(in, json_str(host), &h) &&
@@ -328,7 +380,7 @@ struct check backend_services_check(const struct inputs *in)
 	const struct json *hosts = hosts_json(in);
 	/* Services are read for the hosts in the status, so changed hosts need another check. */
 	const bool services_were_read =
-		hosts ? json_equal(hosts, hosts_stored(in)) : !hosts_stored(in);
+		hosts ? json_equal(hosts, backend_services_hosts(in)) : !backend_services_hosts(in);
 	struct check c = CHECK_NONE;
 
 	vec_foreach (const struct service_call *, call, &in->service_calls)

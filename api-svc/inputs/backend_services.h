@@ -15,6 +15,7 @@
 
 struct contract;
 struct inputs;
+struct json;
 struct needs;
 struct plan;
 
@@ -24,6 +25,19 @@ struct plan;
 void backend_services_collect(struct inputs *in, const struct contract *c);
 
 void backend_services_need(const struct inputs *in, struct needs *n);
+
+/* Asks for the Service that a host in lower case names, if any. */
+void backend_services_need_host(const struct inputs *in, const char *host, struct needs *n);
+
+/* Returns whether such a host is the name of a Service, and not a public domain. */
+bool backend_services_have(const struct inputs *in, const char *host);
+
+/* Returns whether such a host may lead to a server that is shared with other applications: a host
+ * alias, an ExternalName Service, a Service of Knative, or a Service that cannot be read. */
+bool backend_services_may_be_proxy(const struct inputs *in, const char *host);
+
+/* Returns status.backendHosts, or NULL. */
+const struct json *backend_services_hosts(const struct inputs *in);
 
 /* Fails the condition BackendsReady if a Service or a port is missing. */
 struct check backend_services_check(const struct inputs *in);

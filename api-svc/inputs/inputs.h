@@ -48,6 +48,7 @@ struct backend {
 	struct ref ref;
 	const char *url;
 	bool has_workload; /* false if it refers to an existing Service */
+	bool is_serverless;
 };
 
 /* The gateways that have an API. There are several while it moves. A gateway is the name of a
@@ -86,6 +87,7 @@ struct inputs {
 	enum mode mode;
 	struct rollback rollback;
 	struct vec sources;  /* const char *: the ConfigMaps that spec.definition names */
+	bool is_on_laptop;   /* the gateway will run without a cluster */
 	bool no_credentials; /* spec.image is of a repository whose images may not see any */
 
 	struct definition *definitions;

@@ -3,6 +3,7 @@
 #include "api-svc/inputs/backend_services.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/backend_logins.h"
+#include "api-svc/pod/host_routing.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/contract/login.h"
@@ -196,6 +197,7 @@ struct json *variables_for_backends(const struct inputs *in)
 	struct arena *a = in->arena;
 	struct json *all = json_object(a);
 
+	json_set_str(a, all, SETTING_ROUTED_BY_HOST, host_routing_list(in));
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
 		json_foreach (entry, variables_of_mount(in, m))
 			if (variable_is_for_backend(json_key(entry)))

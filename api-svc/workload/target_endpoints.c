@@ -153,7 +153,8 @@ static void add_backend(struct inputs *in, const struct target_endpoint *te)
 	struct backend *b = arena_alloc(in->arena, sizeof(*b));
 
 	*b = (struct backend){ { KIND_TARGET_ENDPOINT, te->ns, te->name },
-		target_endpoint_url(in->arena, te), target_endpoint_has_workload(te) };
+		target_endpoint_url(in->arena, te), target_endpoint_has_workload(te),
+		te->mode == MODE_SERVERLESS };
 	vec_add(in->arena, &in->backends, b);
 }
 

@@ -5,6 +5,7 @@
 #include "api-svc/pod/pod.h"
 #include "cli/manifests/cluster.h"
 #include "cli/manifests/files.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -21,9 +22,10 @@ static const char *const default_paths[][2] = {
 	{ "GATEWAY_REVOKED", "revoked/list" },
 };
 
-/* Prefixes of the variables for peers, the bus and the portal, which exist only in a cluster. */
+/* Prefixes of the variables for peers, the bus, the portal and other things that exist only in a
+ * cluster. */
 static const char *const cluster_variables[] = { "GATEWAY_REPLICAS", "GATEWAY_QUOTAS_",
-	"GATEWAY_USAGE_", "PORTAL_" };
+	"GATEWAY_USAGE_", "PORTAL_", SETTING_ROUTED_BY_HOST };
 
 struct mount {
 	const struct cluster *cluster;

@@ -112,6 +112,7 @@ static void world_add_objects(const struct cluster *c, struct world *w, const st
 		o = arena_alloc(c->arena, sizeof(*o));
 		o->ref = ref;
 		o->json = is_list ? collection_json(c->arena, &all) : cluster_get(c, ref);
+		o->no_kind = ref.kind == KIND_ISTIO_GATEWAY && !c->has_mesh;
 		vec_add(c->arena, &w->objects, o);
 	}
 }

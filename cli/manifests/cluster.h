@@ -25,6 +25,7 @@ struct cluster {
 	const char *system_ns;
 	const struct json *env; /* passed to each struct world */
 	struct vec problems;	/* const char *: the messages of failed conditions */
+	bool has_mesh;		/* it serves the kinds of Istio */
 	/* If set, these functions read from a real cluster. An entry of `objects` hides the real
 	 * object of its name. A list has struct object *. */
 	const struct json *(*fetch)(void *arg, struct ref ref);

@@ -303,7 +303,7 @@ spec:
                 encodedSlashes: {type: boolean, description: "Accept %2F in a parameter or below a *, and also // and %5C below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
                 encodedSemicolons: {type: boolean, description: "Accept %3B in a parameter or below a *, and also a plain semicolon below the * of a route. They are forwarded unchanged. Defaults to false with a document, and to true without one."}
                 mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
-                preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                preserveHost: {type: boolean, description: "Send the caller's Host header to the backend instead of the backend's own host name. Defaults to true for a route that forwards its path unchanged to a Service or to loopback, except in a cluster with Istio, and otherwise to false."}
                 rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                 rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                 timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
@@ -416,7 +416,7 @@ spec:
                               set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
                               remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                       compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
-                      preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      preserveHost: {type: boolean, description: "Send the caller's Host header to the backend instead of the backend's own host name. Defaults to true for a route that forwards its path unchanged to a Service or to loopback, except in a cluster with Istio, and otherwise to false."}
                       rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                       rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
@@ -556,7 +556,7 @@ spec:
                               set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
                               remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                       compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
-                      preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      preserveHost: {type: boolean, description: "Send the caller's Host header to the backend instead of the backend's own host name. Defaults to true for a route that forwards its path unchanged to a Service or to loopback, except in a cluster with Istio, and otherwise to false."}
                       rewriteRedirects: {type: boolean, description: "Whether URLs in the backend's Location and Link headers are changed to the paths that callers use. true changes every URL that points to the backend, and false changes none. By default, a URL is changed if it clearly means a path of the backend."}
                       rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}

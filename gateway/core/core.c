@@ -440,8 +440,6 @@ static void forward(struct decision *d)
 	verdict_set_forward(d->a, c, &d->route, d->target.query, v);
 	if (v->operation->traffic->forwards_token)
 		v->bearer = bearer_for_backend(d);
-	if (v->operation->traffic->preserve_host == TOGGLE_ON)
-		(void)decision_header(d, "host", &v->host);
 }
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)

@@ -82,7 +82,12 @@ void core_cors_unrouted(
 struct span core_redirect(const struct core *core, struct arena *a, const struct verdict *v,
 	unsigned int status, struct span location);
 
-/* The same for each URL of a Link header (RFC 8288). */
+/* Makes a Location relative if it has http:// and the caller's host. Call it for a caller that uses
+ * HTTPS, whose scheme the backend may not know. */
+struct span core_redirect_keep_https(
+	struct arena *a, const struct verdict *v, struct span host, struct span location);
+
+/* Works like core_redirect for each URL of a Link header (RFC 8288). */
 struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links);
 

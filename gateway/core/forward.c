@@ -49,3 +49,22 @@ struct span verdict_backend_target(
 	rest = span_from(v->forward, v->is_base_path && !str_ends(t->url, "/"));
 	return target_join(a, t->path, rest);
 }
+
+/* Returns whether the backend gets the caller's path, except for a last slash. */
+static bool path_is_unchanged(const struct verdict *v, const struct contract_target *t)
+{
+	const struct backend_path *p = v->operation->backend_path;
+
+	return str_eq(v->api->base_path, t->path) && (!p || str_eq(p->template, v->path->template));
+}
+
+bool verdict_preserves_host(
+	const struct verdict *v, const struct contract_target *t, bool is_service)
+{
+	if (!v->operation)
+		return false;
+	if (v->operation->traffic->preserve_host != TOGGLE_UNSET)
+		return v->operation->traffic->preserve_host == TOGGLE_ON;
+	return verdict_is_for_application(v) && (t->is_local || is_service) && !t->tls &&
+	       !t->routes_by_host && path_is_unchanged(v, t);
+}

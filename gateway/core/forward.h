@@ -17,4 +17,10 @@ void verdict_set_forward(struct arena *a, const struct contract *c, const struct
 struct span verdict_backend_target(
 	struct arena *a, const struct verdict *v, const struct contract_target *t);
 
+/* Returns whether the target gets the caller's Host. Without `preserveHost`, an application in the
+ * cluster or on loopback does, unless the call's path changes. `is_service` says that DNS has found
+ * the target's host among the cluster's Services. */
+bool verdict_preserves_host(
+	const struct verdict *v, const struct contract_target *t, bool is_service);
+
 #endif

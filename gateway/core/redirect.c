@@ -57,9 +57,9 @@ static const struct contract_path *documented_path(
 struct location {
 	bool has_origin;
 	bool is_https;
-	bool has_public_host; /* its host is the one that `preserveHost` sent to the backend */
+	bool has_public_host; /* its host is the caller's, which the backend has received */
 	struct origin origin;
-	struct origin public_host; /* the client's Host header; zero without `preserveHost` */
+	struct origin public_host; /* the client's Host header; zero if the backend got its own */
 	struct span path;	   /* with query and fragment; begins with a slash */
 	unsigned int status;	   /* of the response; 0 for a URL in a Link header */
 };
@@ -350,6 +350,12 @@ static bool location_has_forwarded_prefix(struct arena *a, const struct verdict 
 	       public_prefix_wins(prefix_match(l->path, forwarded_prefix(a, v)), l->path, own);
 }
 
+/* Browsers would read "//x" or "/\x" as the URL of another host. */
+static bool path_names_host(struct span path)
+{
+	return path.n > 1 && strchr("/\\\t", path.at[1]);
+}
+
 /* Returns the gateway's URL for a location of the target, or NULL if it must stay unchanged. */
 static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
 	const struct location *l, const struct contract_target *t)
@@ -361,8 +367,7 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 					? arena_dupn(a, l->path.at, l->path.n)
 					: location_translate(core, a, v, l, t, own);
 
-	/* Browsers would read "//x" or "/\x" as the URL of another host. */
-	if (!rewritten || (rewritten[1] && strchr("/\\\t", rewritten[1])))
+	if (!rewritten || path_names_host(span_of(rewritten)))
 		return NULL;
 	if (location_is_public(l) && span_is(l->path, rewritten))
 		return NULL;
@@ -390,6 +395,17 @@ struct span core_redirect(const struct core *core, struct arena *a, const struct
 		rewritten = location_map(
 			core, a, v, &l, &core->contract->targets[v->endpoint->targets[i]]);
 	return rewritten ? span_of(rewritten) : location;
+}
+
+struct span core_redirect_keep_https(
+	struct arena *a, const struct verdict *v, struct span host, struct span location)
+{
+	struct location l;
+
+	if (v->operation->traffic->redirects == REDIRECTS_NONE ||
+		!span_starts_nocase(location, "http://") || !location_parse(a, location, host, &l))
+		return location;
+	return location_is_public(&l) && !path_names_host(l.path) ? l.path : location;
 }
 
 struct span core_redirect_links(

@@ -115,7 +115,7 @@ struct verdict {
 	const struct contract_when *when;
 	struct span session; /* see affinity_value; empty if the request has none */
 	struct span forward; /* request target below the target's own path, query kept as sent */
-	struct span host;    /* the caller's Host to forward; if empty, the backend's own is sent */
+	struct span host;    /* the caller's Host, if the module sends it to the present target */
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
 	const char *bearer;  /* the Authorization header for `forwardToken`, or NULL */

@@ -101,6 +101,12 @@ static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 	return ctx->apim->contract->common_api;
 }
 
+/* Returns the caller's Host header, which is empty if there is none. */
+static inline struct span request_host(const ngx_http_request_t *r)
+{
+	return r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of("");
+}
+
 struct span request_target(const ngx_http_request_t *r);   /* as the client sent it */
 uint64_t request_upstream_ms(const ngx_http_request_t *r); /* the total of all attempts */
 uint64_t request_random(void);				   /* not suitable for secrets */

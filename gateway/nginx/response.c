@@ -187,8 +187,12 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (!h)
 		return NGX_OK;
-	h->value = span_to_ngx(core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict,
-		(unsigned int)r->headers_out.status, span_of_ngx(&h->value)));
+	struct span url = core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict,
+		(unsigned int)r->headers_out.status, span_of_ngx(&h->value));
+
+	if (ctx->is_https)
+		url = core_redirect_keep_https(ctx->arena, &ctx->verdict, request_host(r), url);
+	h->value = span_to_ngx(url);
 	compat_location_keep_relative(r);
 	return NGX_OK;
 }

@@ -36,7 +36,11 @@ static bool get(void *self, struct arena *a, struct object *objects, size_t n, s
 	struct memory *m = self;
 
 	m->reads += (unsigned int)n;
-	return !fails(m, err) && m->kube.get(m->kube.self, a, objects, n, err);
+	if (fails(m, err) || !m->kube.get(m->kube.self, a, objects, n, err))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		objects[i].no_kind |= objects[i].ref.kind == m->unserved;
+	return true;
 }
 
 static bool list(

@@ -20,6 +20,7 @@ struct memory {
 	unsigned int reads;
 	unsigned int writes; /* changes by calls, not by memory_put and memory_delete */
 	unsigned int calls;
+	enum kind unserved;	 /* the API server does not know this kind */
 	unsigned int fail_call;	 /* this call fails; 0: none */
 	enum err_code fail_code; /* in this way; ERR_NONE: ERR_UNAVAILABLE */
 };

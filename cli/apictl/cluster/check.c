@@ -55,6 +55,15 @@ static const struct json *object_read(struct source *s, struct arena *a, struct 
 	return o.json;
 }
 
+static bool mesh_is_installed(struct source *s)
+{
+	struct object o = { .ref = { KIND_ISTIO_GATEWAY, s->system_ns, "any" } };
+
+	if (!s->has_failed)
+		s->has_failed = !s->cli->kube.get(s->cli->kube.self, s->cli->arena, &o, 1, &s->err);
+	return !o.no_kind;
+}
+
 static const struct json *object_fetch(void *arg, struct ref ref)
 {
 	struct source *s = arg;
@@ -116,6 +125,7 @@ bool check_cluster(
 		/* Nothing is built or run, so these names only need to be valid. */
 		.env = json_format(cli->arena,
 			"{'TOOLKIT_IMAGE':'toolkit','RUNTIME_IMAGE':'gateway','KANIKO_IMAGE':'kaniko'}"),
+		.has_mesh = mesh_is_installed(&s),
 		.fetch = object_fetch,
 		.list = list_fetch,
 		.arg = &s };

@@ -1,6 +1,7 @@
 #include "cli/manifests/review/changes.h"
 
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/proxying.h"
 
 void changes_of_installation(struct review *r UNUSED)
 {
@@ -10,7 +11,8 @@ void changes_of_security(struct review *r UNUSED, const struct security *s UNUSE
 {
 }
 
-void changes_of_api(struct review *r UNUSED, const struct inputs *in UNUSED,
-	const struct contract *contract UNUSED)
+void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
+	if (contract)
+		proxying_review(r, in, contract);
 }

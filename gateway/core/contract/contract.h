@@ -138,6 +138,9 @@ struct contract_target {
 	const char *path;      /* "" or "/x": put before the forwarded path */
 	const struct contract_scheme *key_manager; /* its certificate is checked as where that
 						      scheme asks; NULL: a backend's */
+	/* contract_override sets these two, which are never written. */
+	bool is_local;	     /* its host is loopback, or a name without a domain */
+	bool routes_by_host; /* it could send a call with another Host to another application */
 	const struct login *client; /* has the client certificate; NULL: none. Never written */
 };
 

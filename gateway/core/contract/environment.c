@@ -1,5 +1,8 @@
 /* Applies environment variables to the contract, the gateway's compiled configuration. They
- * override the URLs and credentials of backends, and limit the lifetime of API keys. */
+ * override the URLs and credentials of backends, describe the gateway's surroundings, and limit the
+ * lifetime of API keys. */
+#include <arpa/inet.h>
+
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/login.h"
@@ -102,6 +105,33 @@ static bool read_key_limit(struct contract *c, const struct environment *env, st
 	return true;
 }
 
+static bool host_is_local(const char *host)
+{
+	struct in_addr address;
+
+	if (inet_pton(AF_INET, host, &address) == 1)
+		return ntohl(address.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+	return host[0] == '[' ? str_eq(host, "[::1]") : !strchr(host, '.');
+}
+
+static bool host_is_listed(const char *host, struct span list)
+{
+	for (struct span entry; span_next(&list, ',', &entry);)
+		if (span_is(entry, "*") || span_is_nocase(entry, host))
+			return true;
+	return false;
+}
+
+static void targets_locate(struct contract *c, const struct environment *env)
+{
+	const struct span list = span_of(env->get(env->self, SETTING_ROUTED_BY_HOST));
+
+	for (struct contract_target *t = c->targets; t < c->targets + c->n_targets; t++) {
+		t->is_local = host_is_local(t->host);
+		t->routes_by_host = host_is_listed(t->host, list);
+	}
+}
+
 static const char *api_object_name(struct arena *a, const struct environment *env)
 {
 	const char *ns = env->get(env->self, "API_NAMESPACE");
@@ -121,6 +151,8 @@ bool contract_override(
 			(!override_urls(a, e, env, err) || !override_login(a, e, env, err)))
 			return false;
 	}
-	return read_key_limit(c, env, err) && endpoints_link(a, c, err) &&
-	       logins_assign(a, c, env, err);
+	if (!read_key_limit(c, env, err) || !endpoints_link(a, c, err))
+		return false;
+	targets_locate(c, env);
+	return logins_assign(a, c, env, err);
 }

@@ -148,6 +148,10 @@ const struct setting_variable setting_variables[] = {
 		"The server that gets each host's HTTP-01 challenges."),
 	FLAG("GATEWAY_REVISION_HEADER", "Set it to 1 to add X-Apim-Revision to every response."),
 	FLAG("GATEWAY_HTTPS_ONLY", "Set it to 1 to close the plain HTTP port."),
+	{ SETTING_ROUTED_BY_HOST, text_is_valid, "host names with commas between them, or *",
+	  .characters = LOWER DIGITS "-._,*",
+	  .meaning = "The backends' hosts that get their own name as Host unless preserveHost is set, "
+		"with commas between them. * stands for all." },
 	PATH("GATEWAY_CONTRACT", "/etc/gateway/contract.json", "A compiled contract to serve."),
 	PATH("GATEWAY_BUNDLE", "/etc/gateway/documents.jsonl",
 		"The documents, which are compiled if there is no contract."),

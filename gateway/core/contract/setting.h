@@ -15,6 +15,10 @@ struct origin;
 /* The launcher passes its process id to nginx in this variable. It is not a setting for users. */
 #define SETTING_LAUNCHER_PID "GATEWAY_LAUNCHER_PID"
 
+/* api-svc describes a pod's surroundings in variables, which gateways of any release can be given.
+ */
+#define SETTING_ROUTED_BY_HOST "GATEWAY_ROUTED_BY_HOST"
+
 enum {
 	SETTING_REDIRECT_PORT = 9097, /* the default of GATEWAY_REDIRECT_PORT */
 };

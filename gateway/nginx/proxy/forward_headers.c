@@ -121,8 +121,7 @@ static bool header_rules_add(ngx_list_t *list, const struct ctx *ctx)
 /* Returns the port that the caller has used: that of Host, or else the scheme's default. */
 static struct span caller_port(const struct ctx *ctx)
 {
-	const ngx_table_elt_t *h = ctx->request->headers_in.host;
-	const struct span port = origin_find_port(h ? span_of_ngx(&h->value) : span_of(""));
+	const struct span port = origin_find_port(request_host(ctx->request));
 
 	return port.n > 0 ? port : span_of(ctx->is_https ? "443" : "80");
 }

@@ -99,6 +99,9 @@ static void target_set(struct peer *p, size_t i)
 	p->target = i;
 	p->backend = &upstreams_of(p->apim)->backends[p->contract->targets[i]];
 	ctx->target = t;
+	ctx->verdict.host = verdict_preserves_host(&ctx->verdict, t, p->backend->is_service)
+				    ? request_host(ctx->request)
+				    : (struct span){ 0 };
 	compat_request_target_set(
 		ctx->request, verdict_backend_target(ctx->arena, &ctx->verdict, t));
 }

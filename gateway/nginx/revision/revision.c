@@ -10,6 +10,7 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
+#include "gateway/core/contract/setting.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/features.h"
@@ -62,10 +63,12 @@ static const char *member_environment_get(const void *member_environment, const 
 {
 	const struct member_environment *e = member_environment;
 	const struct apim *m = e->revision;
+	const char *of_pod = environment_get(m->root->environment, name);
 
 	if (!m->member->name || str_eq(name, "API_NAMESPACE") ||
-		str_eq(name, "GATEWAY_API_KEY_MAX_SECONDS"))
-		return environment_get(m->root->environment, name);
+		str_eq(name, "GATEWAY_API_KEY_MAX_SECONDS") ||
+		(of_pod && str_eq(name, SETTING_ROUTED_BY_HOST)))
+		return of_pod;
 	return str_eq(name, "API_NAME") ? m->member->name : json_get_str(e->variables, name);
 }
 

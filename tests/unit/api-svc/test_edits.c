@@ -168,6 +168,7 @@ static int effect_of(const char *const edit[3])
 	const struct json *before;
 	int effect = EFFECT_REFUSAL;
 
+	s->memory.unserved = KIND_ISTIO_GATEWAY; /* with Istio, the first route adds a variable */
 	for (char *dot; (dot = strrchr(path, '.')); *dot = '\0')
 		spec = json_format(a, "{%s:%j}", dot + 1, spec);
 	if (str_starts(edit[0], "service."))
