@@ -409,6 +409,9 @@ const struct refusal_row refusals[REFUSALS] = {
 		.reason = "backend did not read the body",
 		.description = "The backend has responded without reading the request's body. "
 			       "Send its length in Content-Length" },
+	[REFUSAL_ACCEL_REDIRECT] = { .status = 502,
+		.code = 502,
+		.reason = "backend sent x-accel-redirect" },
 	[REFUSAL_NO_EXAMPLE] = { .status = 404,
 		.code = 404,
 		.reason = "no such example",

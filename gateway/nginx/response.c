@@ -165,6 +165,17 @@ static ngx_int_t upload_finish(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+/* A backend that leaves a download to its proxy sends no body, often without declaring a length.
+ * The caller would save an empty file. */
+static ngx_int_t accel_redirect_refuse(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (!r->upstream->headers_in.x_accel_redirect || r->headers_out.content_length_n > 0 ||
+		r->headers_out.status >= NGX_HTTP_SPECIAL_RESPONSE)
+		return NGX_OK;
+	return response_refuse(ctx, REFUSAL_ACCEL_REDIRECT,
+		"the gateway does not follow X-Accel-Redirect: let the backend send the file itself");
+}
+
 /* Removes the headers that the backend's Connection names (RFC 9110, 7.6.1). HTTP/2 clients refuse
  * a response with Upgrade, but status 426 requires that header in HTTP/1. */
 static ngx_int_t hop_by_hop_remove(ngx_http_request_t *r, struct ctx *ctx UNUSED)
@@ -419,6 +430,7 @@ static const struct {
 	{ limit_headers_add, ALL },
 	{ upstream_complete_refusal, ALL },
 	{ upload_finish, BACKENDS },
+	{ accel_redirect_refuse, BACKENDS },
 	{ meter_begin, BACKENDS },
 	{ cache_apply, BACKENDS },
 	{ hop_by_hop_remove, BACKENDS },
