@@ -217,25 +217,33 @@ struct upstream_handlers {
 	bool (*accepts)(ngx_http_request_t *r);
 	size_t (*grows)(ngx_http_request_t *r, size_t bytes);
 	void (*ended)(ngx_http_request_t *r, ngx_int_t rc);
+	bool has_received; /* the present attempt has read bytes of a response */
 };
+
+/* The beginning of ngx_http_grpc_ctx_t, which is private to its module. */
+struct grpc_context {
+	int state;
+	ngx_uint_t frame_state;
+	ngx_uint_t fragment_state;
+	ngx_chain_t *in;
+	ngx_chain_t *out; /* control frames that wait to be sent */
+};
+
+extern ngx_module_t ngx_http_grpc_module;
 
 static struct upstream_handlers *handlers_of(const ngx_http_request_t *r)
 {
 	return ctx_state(ctx_get(r), FEATURE_COMPAT, sizeof(struct upstream_handlers), NULL);
 }
 
-/* Drops an interim (1xx) response, and returns whether there was one. nginx before 1.29 would take
- * it for the final response. */
-static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *h)
+/* Forgets the parsed headers, and moves the unparsed bytes to the start of the buffer. */
+static void head_forget(ngx_http_request_t *r)
 {
 	ngx_http_upstream_t *u = r->upstream;
-	const ngx_uint_t status = u->headers_in.status_n;
 	/* With a cache, the buffer begins with room for the cache file's header. */
 	u_char *start = u->buffer.start + (r->cache ? r->cache->header_start : 0);
 
-	if (status < 100 || status > 199 || status == 101 || ctx_get(r)->is_grpc)
-		return false;
-	/* Forget the parsed headers, but keep the memory of their list. */
+	/* The list keeps its memory. */
 	u->headers_in = (ngx_http_upstream_headers_in_t){ .headers = u->headers_in.headers,
 		.trailers = u->headers_in.trailers,
 		.content_length_n = -1,
@@ -243,10 +251,21 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 	u->headers_in.headers.part = (ngx_list_part_t){ .elts = u->headers_in.headers.part.elts };
 	u->headers_in.headers.last = &u->headers_in.headers.part;
 	u->keepalive = 0;
+	u->upgrade = 0;
 	u->state->status = 0;
-	/* Move the bytes that follow the interim response to the start of the buffer. */
 	u->buffer.last = ngx_movemem(start, u->buffer.pos, u->buffer.last - u->buffer.pos);
 	u->buffer.pos = start;
+}
+
+/* Drops an interim (1xx) response, and returns whether there was one. nginx before 1.29 would take
+ * it for the final response. */
+static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *h)
+{
+	const ngx_uint_t status = r->upstream->headers_in.status_n;
+
+	if (status < 100 || status > 199 || status == 101 || ctx_get(r)->is_grpc)
+		return false;
+	head_forget(r);
 	return h->reinit_request(r) == NGX_OK;
 }
 
@@ -280,6 +299,7 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 	ngx_http_upstream_t *u = r->upstream;
 	ngx_int_t rc;
 
+	h->has_received = true;
 	u->process_header = h->process_header;
 	/* Skip interim responses until the final one, but only up to a limit. */
 	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, h))
@@ -309,13 +329,33 @@ static ngx_int_t upstream_reinit_request(ngx_http_request_t *r)
 {
 	struct upstream_handlers *h = handlers_of(r);
 	ngx_http_upstream_t *u = r->upstream;
+	struct grpc_context *grpc = ngx_http_get_module_ctx(r, ngx_http_grpc_module);
 	ngx_int_t rc;
 
+	/* nginx before 1.29.7 would acknowledge the previous backend's SETTINGS to the next one. */
+	if (grpc)
+		grpc->out = NULL;
 	u->process_header = h->process_header;
 	rc = h->reinit_request(r);
 	h->process_header = u->process_header;
 	u->process_header = upstream_process_header;
 	return rc;
+}
+
+/* Before 1.29.5, ngx_http_upstream_connect resets the response only if request_sent is set. Setting
+ * that flag here would make nginx refuse to retry a POST. */
+bool compat_upstream_begin_attempt(ngx_http_request_t *r)
+{
+	struct upstream_handlers *h = handlers_of(r);
+	ngx_http_upstream_t *u = r->upstream;
+	const bool has_early_response = h->has_received && !u->request_sent;
+
+	h->has_received = false;
+	if (!has_early_response)
+		return true;
+	u->buffer.pos = u->buffer.last;
+	head_forget(r);
+	return u->reinit_request(r) == NGX_OK;
 }
 
 void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r),

@@ -117,6 +117,10 @@ bool compat_request_is_cut_by_shutdown(const ngx_http_request_t *r);
 void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r),
 	size_t (*grows)(ngx_http_request_t *r, size_t bytes));
 
+/* Discards what the previous backend has sent before it got the request. Call it first when the
+ * balancer chooses a peer. */
+bool compat_upstream_begin_attempt(ngx_http_request_t *r);
+
 /* Gives the request its own copy of the location's timeouts and retry conditions, and returns
  * it. */
 ngx_http_upstream_conf_t *compat_upstream_conf_copy(ngx_http_request_t *r, struct arena *a);
@@ -136,7 +140,8 @@ bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 /* Returns whether the body has been sent, and no further attempt will send it again. */
 bool compat_upstream_is_done_with_body(const ngx_http_request_t *r);
 
-/* Returns whether the whole body has reached the backend's machine. Call it from a header filter. */
+/* Returns whether the whole body has reached the backend's machine. Call it from a header filter.
+ */
 bool compat_upstream_has_delivered_body(const ngx_http_request_t *r);
 
 /* Makes proxy_pass stream a body of which a part has been read, beginning with the buffers of

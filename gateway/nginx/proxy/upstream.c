@@ -285,6 +285,8 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	struct remote *to = &p->remote;
 
 	pc->connection = NULL;
+	if (!compat_upstream_begin_attempt(p->ctx->request))
+		return NGX_ERROR;
 	if (p->needs_next_target && !peer_take_next(p))
 		return NGX_BUSY;
 	if (p->backend->addresses.n == 0) /* its Service has vanished since the target was chosen */

@@ -1,16 +1,19 @@
-"""Backends that fail after they have begun to respond to an unfinished upload. The test of transparency has those that succeed."""
+"""Backends that respond before they have the whole request, and then fail. The test of transparency has the others."""
 
+import concurrent.futures
 import contextlib
 import http.client
 import json
 import select
 import socket
+from pathlib import Path
 
 import pytest
 
-from support.calls import OPEN
-from support.traffic import serve
-from support.world import PATIENCE, paused, wait
+from support import grpc_peers, h2
+from support.calls import OPEN, head_of
+from support.traffic import ANY, say, serve, url
+from support.world import PATIENCE, paused, running, wait
 
 # A validated body is held in memory, so nginx could send it again.
 DOCUMENT = (
@@ -60,4 +63,47 @@ def a_response_arrives_although_its_backend_resets_the_upload(world, _):
             backend.sendall(b"2\r\nno\r\n0\r\n\r\n")
             backend.close()
         assert response.read() == b"no"
+    return gateway
+
+
+def call_after_greeting(world, greeting, healthy_port, call, **fields):
+    """Makes a call whose first backend sends the greeting before it gets the request, and then closes."""
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as listener, concurrent.futures.ThreadPoolExecutor() as pool:
+        listener.settimeout(PATIENCE)
+        port = listener.getsockname()[1]
+        gateway = serve(world, OPEN + ANY, api={"backends": [{"url": url(port)}, {"url": url(healthy_port)}]} | fields)
+        # The full backlog delays the gateway's connection until its worker is paused.
+        with socket.create_connection(("127.0.0.1", port)):
+            result = pool.submit(call, gateway)
+            wait("the gateway's SYN", lambda: f" 0100007F:{port:04X} 02 " in Path("/proc/net/tcp").read_text())
+            with paused(int(*gateway.workers())):
+                listener.accept()[0].close()
+                with listener.accept()[0] as backend:
+                    backend.sendall(greeting)
+        return gateway, result.result()
+
+
+FULL = b"HTTP/1.1 503 Full\r\nRetry-After: 5\r\nContent-Length: 0\r\n\r\n"
+
+
+@pytest.mark.story(variants=[("{name}", FULL), ("{name} if it is cut short", FULL[:-10])])
+def a_response_that_precedes_its_request_leaves_nothing_in_the_retry(world, _, greeting):
+    def call(gateway):
+        return head_of(gateway, "--http1.1", "/a" + say("fine"))
+
+    for fields in {}, {"responseCache": {"maxSeconds": 60}}:
+        retries = {"retries": 1, "retryOn": [503]}
+        gateway, (status, headers) = call_after_greeting(world, greeting, world.backend.port, call, **retries | fields)
+        assert (status, headers["Retry-After"], headers["Content-Length"]) == (200, None, "4")
+    return gateway
+
+
+@pytest.mark.story
+def a_grpc_backend_that_greets_and_closes_leaves_nothing_in_the_retry(world, _):
+    def call(gateway):
+        return grpc_peers.call(gateway, "/a/tide.Tables/Get")
+
+    with running(grpc_peers.grpc_backend({}, {"grpc-status": "0"})) as healthy:
+        gateway, (_, headers, _) = call_after_greeting(world, h2.frame(h2.SETTINGS, 0, 0), healthy.port, call)
+        assert headers["grpc-status"] == "0"
     return gateway
