@@ -250,6 +250,7 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	struct inputs in;
 
 	api_inputs_read(w, &in);
+	in.is_on_laptop = true;
 	if (!in.is_shared_gateway)
 		compile(&in, &build);
 	if (in.api.from_service && in.n_documents == 0)

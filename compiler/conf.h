@@ -27,7 +27,7 @@
  *     tokenPort: 9096                                        # 0: none
  *     http2: true
  *     limitHeaders: false
- *     forwardHealth: false                                   # an open route may take /health
+ *     forwardHealth: false                                   # the API may take /health
  *     redirectHTTP: false                                    # the pod serves port 80
  *   securities:
  *     - name: default-security-jwt

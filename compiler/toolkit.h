@@ -184,8 +184,8 @@ struct toolkit_settings {
 	uint32_t hook_ms;	 /* 5: processor time of one run of a hook */
 	uint32_t hook_kilobytes; /* 1024: memory of one run */
 	bool limit_headers;	 /* false: answers do not say how much of a limit is left */
-	bool forwards_health;	 /* false: no route gets /health, because probes may call it */
-	bool redirects_http; /* false; true only makes images without port 80 refuse the stage */
+	bool forwards_health; /* false: the gateway answers /health, because probes may call it */
+	bool redirects_http;  /* false; true only makes images without port 80 refuse the stage */
 };
 
 struct toolkit_settings toolkit_settings_default(void);

@@ -146,7 +146,7 @@ start_gateway() {
 }
 
 # nginx writes its pid file when it has its ports, so another program's answer is not taken for the gateway's.
-is_up() { [[ -s $dir/backend/nginx.pid && -s $dir/api/run/nginx.pid ]] && curl -sf -o /dev/null "http://127.0.0.1:$http/health"; }
+is_up() { [[ -s $dir/backend/nginx.pid && -s $dir/api/run/nginx.pid ]] && curl -sf -o /dev/null "http://127.0.0.1:$http/health/"; }
 
 # False if one of the programs ended before both were up.
 start() {

@@ -4,18 +4,19 @@
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 
-static bool api_has_health_route(const struct api *api)
+static bool api_is_at_root(const struct inputs *in)
 {
-	json_foreach (route, json_get(api->settings, "routes"))
-		if (str_eq(json_get_str(route, "path"), "/health"))
+	for (size_t i = 0; i < in->scan.n_documents; i++)
+		if (str_eq(in->scan.documents[i].base_path, ""))
 			return true;
 	return false;
 }
 
-bool health_is_left_to_route(const struct inputs *in)
+bool health_is_left_to_api(const struct inputs *in)
 {
-	return api_has_health_route(&in->api) && !in->api.shared_gateway &&
+	if (in->is_on_laptop)
+		return true;
+	return api_is_at_root(in) && !in->api.shared_gateway &&
 	       serving_pods(in).has_load_balancer && !routes_are_wanted(in);
 }

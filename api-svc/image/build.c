@@ -88,7 +88,7 @@ struct toolkit_inputs build_inputs(const struct inputs *in)
 	s.token_cache_s = (in->conf.token_cache_ms + 999) / 1000;
 	s.http_port = (uint16_t)in->conf.http_port;
 	s.https_port = (uint16_t)in->conf.https_port;
-	s.forwards_health = health_is_left_to_route(in);
+	s.forwards_health = health_is_left_to_api(in);
 	s.redirects_http = in->api.redirects_http;
 	if (targets_have_port(in, s.token_port))
 		s.token_port = 0; /* backends in the pod were there first */

@@ -90,6 +90,7 @@ struct options {
 	const char *strict;
 	const char *document;
 	enum reach reach;
+	bool is_for_laptop;
 };
 
 static bool parse(int argc, char **argv, struct options *ret)
@@ -197,6 +198,7 @@ static bool read_inputs(
 	/* A pod compiles a bundle, and its validateRequests is the cluster's switch for all APIs.
 	 */
 	ret->settings.request_level = o->bundle ? VALIDATION_COMPATIBLE : VALIDATION_ENFORCE;
+	ret->settings.forwards_health |= o->is_for_laptop;
 	if (o->policy && !read_policies(a, o->policy, ret, err))
 		return false;
 	if (o->bundle) {
@@ -291,6 +293,7 @@ static int build(struct arena *a, int argc, char **argv)
 	o.swagger = argv[optind];
 	o.out = argv[optind + 1];
 	o.reach = REACH_NEARBY;
+	o.is_for_laptop = true;
 	return compile_as(a, o);
 }
 

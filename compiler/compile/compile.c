@@ -443,7 +443,8 @@ static struct contract *emit(struct compiler *k)
 		credential_places_warn(k->in, m);
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
-		c->apis[c->n_apis].forwards_health = health_is_forwarded(&k->in->settings, m);
+		c->apis[c->n_apis].forwards_health =
+			k->in->settings.forwards_health && !*m->base_path;
 		put_cors_headers(c, m);
 		declared_keys_put(m, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
@@ -501,7 +502,7 @@ struct contract *toolkit_compile(
 	compile_check_fields(&k.whole, &k.models);
 	compile_check_models(&k.whole, &k.models);
 	vec_foreach (struct model *, m, &k.models) {
-		health_routes_check(&in->settings, m);
+		health_check_coverage(&in->settings, m);
 		headers_check_jwt(m, in->settings.jwt_header);
 		traffic_check_body_sizes(m, in->settings.max_body_bytes);
 	}

@@ -48,7 +48,7 @@ static void check_duplicates(struct model *m, const struct model *other)
 			other->reader.document);
 }
 
-/* Reports a base path or a path that collides with the gateway's own /health. */
+/* Reports a base path that collides with the gateway's own /health. */
 static void check_health(struct model *m)
 {
 	static const char health[] = "/health";
@@ -60,12 +60,6 @@ static void check_health(struct model *m)
 		(m->base_path[n] == '/' || m->base_path[n] == '\0'))
 		reader_refuse(&m->reader, "InvalidBasePath", m->base_path_place,
 			"\"/health\" is reserved for the gateway; choose another base path");
-	if (*m->base_path)
-		return;
-	vec_foreach (const struct model_path *, p, &m->paths)
-		if (p->operations.n > 0 && !p->is_route && str_eq(p->template, health))
-			reader_warn(&m->reader, "Unreachable", p->place,
-				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
 }
 
 static bool has_endpoint_errors(const struct model *m)

@@ -243,7 +243,7 @@ void toolkit_check_inputs(
 		widened_access_warn(in, m);
 		credential_places_warn(in, m);
 		key_notes_add(in, m);
-		health_routes_check(&in->settings, m);
+		health_check_coverage(&in->settings, m);
 		preflights_note(m);
 		forward_token_check(in, m);
 		limits_note_separate_counters(m, in->policies);

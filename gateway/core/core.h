@@ -87,6 +87,11 @@ struct span core_redirect(const struct core *core, struct arena *a, const struct
 struct span core_redirect_keep_https(
 	struct arena *a, const struct verdict *v, struct span host, struct span location);
 
+/* Returns whether a rewritten Location leads a call of the API's /health to /health/, where the
+ * gateway would report its own health instead. `host` is the caller's Host. */
+bool core_redirect_hides_health(
+	struct arena *a, const struct verdict *v, struct span host, struct span location);
+
 /* Works like core_redirect for each URL of a Link header (RFC 8288). */
 struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links);

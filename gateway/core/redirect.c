@@ -408,6 +408,16 @@ struct span core_redirect_keep_https(
 	return location_is_public(&l) && !path_names_host(l.path) ? l.path : location;
 }
 
+bool core_redirect_hides_health(
+	struct arena *a, const struct verdict *v, struct span host, struct span location)
+{
+	struct location l;
+
+	return !*v->api->base_path && span_is(span_before(v->forward, '?'), "/health") &&
+	       location_parse(a, location, host, &l) && location_is_public(&l) &&
+	       span_is(span_before(l.path, '?'), "/health/");
+}
+
 struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links)
 {

@@ -201,6 +201,9 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	struct span url = core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict,
 		(unsigned int)r->headers_out.status, span_of_ngx(&h->value));
 
+	if (core_redirect_hides_health(ctx->arena, &ctx->verdict, request_host(r), url))
+		return response_refuse(ctx, REFUSAL_HEALTH_REDIRECT,
+			"the gateway answers /health/ itself: give the route or operation for /health the setting backendPath: /health/");
 	if (ctx->is_https)
 		url = core_redirect_keep_https(ctx->arena, &ctx->verdict, request_host(r), url);
 	h->value = span_to_ngx(url);

@@ -8,6 +8,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/forward.h"
+#include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -70,10 +71,35 @@ static void hosts_review(struct review *r, const struct inputs *in, const struct
 		}
 }
 
+/* In 0.9.0, only a route with exactly that path got /health. */
+static void health_review(struct review *r, const struct contract *c)
+{
+	struct arena *a = r->cluster->arena;
+	const struct route_table *table = route_table_new(a, c);
+	struct target target;
+	struct route route;
+	const char *why;
+
+	if (!target_read(a, span_of("/health"), &target, &why))
+		return;
+	route_find(table, &target, &route);
+	route_fall_through(table, &target, METHOD_GET, &route);
+	if (route_is_health(&route, &target) ||
+		(route.path->is_route && str_eq(route.path->template, "/health")))
+		return;
+	review_change(r,
+		"%s %s: the API will get the calls for /health, which the gateway answers now; "
+		"point the health checks of load balancers at /health/",
+		route.path->is_route ? "route" : "path", route.path->template);
+}
+
 void proxying_review(struct review *r, const struct inputs *in, const struct contract *compiled)
 {
 	const struct contract *c = contract_as_served(r->cluster->arena, in, compiled);
 
-	for (size_t i = 0; c && !r->cluster->has_mesh && i < c->n_apis; i++)
+	if (!c)
+		return;
+	health_review(r, c);
+	for (size_t i = 0; !r->cluster->has_mesh && i < c->n_apis; i++)
 		hosts_review(r, in, c, &c->apis[i]);
 }

@@ -1,4 +1,4 @@
-/* Finds the routes whose calls the gateway forwards differently from 0.9.0. */
+/* Finds the calls that the gateway forwards differently from 0.9.0. */
 #ifndef CLI_MANIFESTS_REVIEW_PROXYING_H
 #define CLI_MANIFESTS_REVIEW_PROXYING_H
 

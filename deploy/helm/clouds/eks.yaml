@@ -20,7 +20,7 @@ configMaps:
       alb.ingress.kubernetes.io/listen-ports: [{"HTTPS": 443}]
       alb.ingress.kubernetes.io/target-type: ip
       alb.ingress.kubernetes.io/backend-protocol: HTTPS
-      alb.ingress.kubernetes.io/healthcheck-path: /health
+      alb.ingress.kubernetes.io/healthcheck-path: /health/
 components:
   builds:
     workloadIdentity: true

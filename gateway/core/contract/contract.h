@@ -335,7 +335,7 @@ struct contract_traffic {
 	enum toggle preserve_host;   /* see verdict_preserves_host */
 	/* NULL leaves CORS to the backend. Read it through operation_cors. */
 	struct contract_cors *cors;
-	bool replaces_cors;    /* `cors` is a rule's, and applies instead of the API's */
+	bool replaces_cors; /* `cors` is a rule's, and applies instead of the API's */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
 	bool forwards_by_default; /* only a policy's default asks for that. Never written */
@@ -546,7 +546,7 @@ struct contract_api {
 	bool skips_address_limit;     /* only Unauthenticated does not */
 	bool has_only_routes;	      /* the API has no document */
 	bool has_partial_document;    /* a route takes the calls that the document omits */
-	bool forwards_health;	      /* its route gets /health, because no probe calls that path */
+	bool forwards_health;	      /* it may get /health, because no probe calls that path */
 	struct contract_hooks hooks;  /* of all operations */
 	struct source_ranges *source_ranges; /* NULL: every address may call */
 	struct contract_traffic traffic;     /* also for the calls that match no operation */

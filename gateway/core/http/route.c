@@ -4,6 +4,19 @@
 #include "gateway/core/http/segment.h"
 #include "lib/base/str.h"
 
+static bool api_takes_health(const struct route *route)
+{
+	if (!route->path || !route->api->forwards_health)
+		return false;
+	for (size_t i = 0; i < route->path->n_operations; i++) {
+		const struct contract_operation *op = &route->path->operations[i];
+
+		if (op->method == METHOD_GET)
+			return !op->route || operation_is_open(op);
+	}
+	return false;
+}
+
 bool route_is_health(const struct route *route, const struct target *t)
 {
 	static const char health[] = "/health";
@@ -13,7 +26,7 @@ bool route_is_health(const struct route *route, const struct target *t)
 		(t->path.n > n && t->path.at[n] != '/'))
 		return false;
 	if (t->path.n == n)
-		return !route->api || !route->api->forwards_health;
+		return !api_takes_health(route);
 	if (t->path.n == n + 1)
 		return true;
 	if (route->api && route->api->has_only_routes)

@@ -91,8 +91,9 @@ const struct contract_api *route_find_api(
 	struct arena *a, const struct route_table *table, struct span target);
 
 /* Returns whether the gateway answers the request itself: always "/health/", and "/health" unless
- * the API forwards it. A path below these belongs to the API if a route covers it, if the document
- * names it as "/health/…", or if there is no document. */
+ * the API may take it and covers it with an open route or a documented operation. A path below
+ * these belongs to the API if a route covers it, if the document names it as "/health/…", or if
+ * there is no document. */
 bool route_is_health(const struct route *route, const struct target *t);
 
 struct route_capture {

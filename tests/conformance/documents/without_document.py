@@ -134,20 +134,20 @@ def an_api_without_a_document_has_the_defaults_for_web_applications(world, _, pr
         ("{name} beside a document", {"definition": {"configmapName": "shop-openapi"}, "basePath": "/"}),
     ]
 )
-def only_its_own_open_route_gives_health_to_the_application(world, _, fields):
+def an_open_route_gives_health_to_the_application(world, _, fields):
     def targets(gateway):
         return [
             json.loads(call(gateway, path).body).get("target")
             for path in ("/health", "/health?live", "/health/", "/health/?live", "/health/db")
         ]
 
-    def folder(*more):
+    def folder(*more, **further):
         routes = [{"path": "/*", "backends": backends(world.backend.port)}] + [
             {"backends": backends(world.backend.port)} | route for route in more
         ]
         return folder_with(
             world,
-            api(backends=backends(free_port()), routes=routes, operations=[{"match": "*", "open": True}], **fields),
+            api(backends=backends(free_port()), routes=routes, operations=[{"match": "*", "open": True}], **fields | further),
         )
 
     def check(manifests):
@@ -160,14 +160,15 @@ def only_its_own_open_route_gives_health_to_the_application(world, _, fields):
         ).stdout
 
     with served(world, alone := folder()) as gateway:
-        assert targets(gateway) == [None, None, None, None, "/health/db"]
-    route = yaml.safe_load(re.search(r"the route (\{path: /health.*?\})", check(alone))[1])
-    with served(world, both := folder(route)) as gateway:
         assert targets(gateway) == ["/health", "/health?live", None, None, "/health/db"]
-        assert gateway.logged("/health")[0]["operation"] == "GET /health"
+        assert gateway.logged("/health")[0]["operation"] == "GET /*"
         with urllib.request.urlopen(f"http://127.0.0.1:{gateway.metrics}/health") as probe:
             assert json.load(probe) == {"status": "healthy"}
-    assert "/health" not in check(both)
+    assert "/health" not in check(alone)
+    with served(world, behind_ingress := folder(ingressHostname="shop.example")) as gateway:
+        assert targets(gateway)[0] == "/health", "no proxy probes a laptop"
+    assert "the gateway answers /health itself" in check(behind_ingress)
+    route = {"path": "/health", "methods": ["GET"]}
     # The test of a build must not need the backend, and the route's guards apply.
     with served(
         world,

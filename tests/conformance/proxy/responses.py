@@ -1,10 +1,16 @@
 """Responses whose headers the gateway must not pass on, double or cache as they are."""
 
+import contextlib
+import http.server
+import threading
+
 import pytest
 
 from support.calls import head_of
+from support.pod import Pod
+from support.route_lists import STUB, jwt_securities
 from support.routed import PROTOCOLS, serve
-from support.traffic import say
+from support.traffic import say, url
 
 ALL = {"path": "/*", "open": True}
 
@@ -20,4 +26,45 @@ def a_download_that_is_left_to_the_proxy_becomes_502(world, _):
             assert (status, headers["Content-Disposition"], headers["Cache-Control"]) == (502, None, None)
     for line in gateway.logged("/files/special/say", 4):
         assert "let the backend send the file" in line["detail"], line
+    return gateway
+
+
+class SlashRedirects(http.server.BaseHTTPRequestHandler):
+    """Adds a last slash by a redirect, as FastAPI does, and then reports that it is down."""
+
+    def do_GET(self):
+        self.send_response(503 if self.path.endswith("/") else 307)
+        self.send_header("Location", f"http://{self.headers['Host']}{self.path}/")
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+@contextlib.contextmanager
+def slash_redirects():
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlashRedirects) as server:
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        try:
+            yield [{"url": url(server.server_address[1])}]
+        finally:
+            server.shutdown()
+
+
+@pytest.mark.story
+def a_redirect_of_health_does_not_lead_to_the_gateways_own(world, _):
+    with slash_redirects() as backends:
+        for routes, expected in (
+            ([ALL], 502),
+            ([ALL | {"preserveHost": False}], 502),
+            ([ALL, {"path": "/health", "open": True, "backendPath": "/health/"}], 503),
+            ([{"path": "/*"}], 200),
+        ):
+            api = {"security": ["staff"], "backends": backends, "routes": routes}
+            conf = {"securities": jwt_securities(world, "staff"), "settings": {"forwardHealth": True}, "api": api}
+            gateway = Pod(world, STUB, {"version": 10} | conf).gateway.start()
+            assert [head_of(gateway, protocol, "/health")[0] for protocol in PROTOCOLS] == [expected] * 2, routes
+            if expected == 502:
+                assert "backendPath: /health/" in gateway.logged("/health")[0]["detail"]
     return gateway

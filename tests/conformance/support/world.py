@@ -262,7 +262,7 @@ def is_listening(port):
         return s.connect_ex(("127.0.0.1", port)) == 0
 
 
-def says_healthy(address, port, probe="/health"):
+def says_healthy(address, port, probe="/health/"):
     try:
         with socket.create_connection((address, port), PATIENCE) as s:
             s.sendall(f"GET {probe} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".encode())
@@ -316,7 +316,7 @@ class Gateway:
     def client(self):
         return "127.0.0.1"
 
-    def start(self, probe="/health"):
+    def start(self, probe="/health/"):
         with open(self.log_path, "ab") as out, open(self.err_path, "ab") as err:
             self.process = subprocess.Popen([self.binary], env=self.environment, stdout=out, stderr=err)
         wait("the gateway's health", lambda: self.is_healthy(probe))
@@ -326,7 +326,7 @@ class Gateway:
     def run(self, *args):
         return subprocess.run([self.binary, *args], env=self.environment, capture_output=True, text=True, check=False)
 
-    def is_healthy(self, probe="/health"):
+    def is_healthy(self, probe="/health/"):
         if self.process.poll() is not None:
             raise AssertionError("the gateway ended: " + self.err_path.read_text())
         return says_healthy(self.address, self.http, probe)

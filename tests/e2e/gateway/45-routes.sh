@@ -26,7 +26,7 @@ spec:
   security: [login]
   backends: [{url: "http://orders:8000"}]
   routes:
-    - {path: /*, open: true, backends: [{url: "http://web:8000"}], preserveHost: true}
+    - {path: /*, open: true, backends: [{url: "http://web:8000"}]}
     - {path: /api/*, backendPath: /v1/*}
     - {path: /api/products/*, methods: [GET], open: true, backendPath: /v1/products/*}
     - {path: /api/chat, methods: [GET], open: true, backendPath: /v1/chat}
@@ -39,12 +39,12 @@ now "Chromium loads the application ten times, and uses its API and its WebSocke
 	visit shop "$(address shop)" https://shop.localhost:9095 "$key" "$TMP/shop"
 grep '^#' "$TMP/seen"
 now "a path below /health reaches the backend" prints "the database is up" request 200 shop /health/db
-now "the gateway answers /health itself" prints healthy request 200 shop /health
+now "the gateway answers /health/ itself" prints healthy request 200 shop /health/
 
 before="$(pods_of shop) $(digest shop) $(jobs_of shop)"
 now "a page below /admin is open" request 200 shop /admin/users
 k patch api shop --type=json -p '[{op: add, path: /spec/routes/-, value: {path: /admin/*, security: [default-security-jwt],
-	backends: [{url: "http://web:8000"}], preserveHost: true}}]' >/dev/null
+	backends: [{url: "http://web:8000"}]}}]' >/dev/null
 within 120 "a guarded route is added" ready shop
 now "that page needs credentials as soon as the API is ready" request 401 shop /admin/users
 now "other pages are still open" request 200 shop /shop/products

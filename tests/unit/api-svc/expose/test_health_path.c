@@ -1,6 +1,7 @@
-/* A route gets /health only where no probe calls that path. */
+/* An API gets /health only where no probe calls that path. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -8,6 +9,7 @@
 
 static struct served *at_root(struct served *s)
 {
+	s->memory.unserved = KIND_ISTIO_GATEWAY;
 	served_configure(s, "controller-config", "{'operatorMode':'default'}");
 	served_spec(s, "{'basePath':'/','backends':[{'url':'http://web'}]}");
 	return s;
@@ -24,7 +26,6 @@ static void the_route_takes_health_in_place(void **state UNUSED)
 	served_assert_has(s, before, "{\"path\":\"/health/\",\"port\":9095");
 	served_assert_lacks(s, before, "{\"path\":\"/health\",\"port\":9095");
 	served_assert_has(s, before, "{\"path\":\"/health\",\"port\":9797");
-	assert_null(strstr(served_stage(s), "forwardHealth"));
 	served_spec(s, ROUTE);
 	served_settle(s);
 	served_says(s, "DocumentWarnings", "absent");
@@ -57,6 +58,34 @@ static void the_gateway_keeps_health_where_others_may_probe_it(void **state UNUS
 	}
 }
 
+static void the_check_lists_an_api_that_newly_gets_health(void **state UNUSED)
+{
+	static const struct {
+		const char *spec;
+		bool is_listed;
+	} cases[] = {
+		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}]}", true },
+		{ "{'routes':[{'path':'/*','undocumented':true}]}", false },
+		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}],'basePath':'/shop'}",
+			false },
+		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}],'ingressHostname':'shop.example'}",
+			false },
+		{ ROUTE, false },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = at_root(served_new(a));
+
+		served_spec(s, cases[i].spec);
+		served_settle(s);
+		if (cases[i].is_listed)
+			review_assert_has(s, "route /*: the API will get the calls for /health");
+		else
+			review_assert_lacks(s, "calls for /health");
+	}
+}
+
 static void a_guarded_route_does_not_get_health(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -73,6 +102,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_route_takes_health_in_place),
 		cmocka_unit_test(the_gateway_keeps_health_where_others_may_probe_it),
+		cmocka_unit_test(the_check_lists_an_api_that_newly_gets_health),
 		cmocka_unit_test(a_guarded_route_does_not_get_health),
 	};
 
