@@ -370,6 +370,8 @@ static bool variant_select(ngx_http_request_t *r, struct arena *a)
 	struct str names;
 
 	str_init(&names, a, MAX_KEY);
+	if (response_header(r, "content-encoding")) /* many backends compress without Vary */
+		str_add(&names, "Accept-Encoding");
 	header_foreach (h, &r->headers_out.headers)
 		if (h->hash != 0 && header_is(h, "vary"))
 			for (struct span rest = span_of_ngx(&h->value), name;

@@ -68,3 +68,15 @@ def a_redirect_of_health_does_not_lead_to_the_gateways_own(world, _):
             if expected == 502:
                 assert "backendPath: /health/" in gateway.logged("/health")[0]["detail"]
     return gateway
+
+
+@pytest.mark.story
+def a_compressed_response_is_cached_only_for_the_same_accept_encoding(world, _):
+    def is_cached(*options):
+        return "Age" in head_of(gateway, "--http2", path, *options)[1]
+
+    gateway, edit = serve(world, False)
+    edit(ALL, responseCache={"maxSeconds": 60})
+    path, gzip = say("x", "Content-Encoding:gzip", "Cache-Control:max-age=60"), "-HAccept-Encoding: gzip"
+    assert [is_cached(gzip), is_cached(gzip), is_cached()] == [False, True, False]
+    return gateway
