@@ -92,9 +92,9 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 	return ctx->is_page ? NGX_OK : NGX_ERROR;
 }
 
-static bool number_header_add(ngx_http_request_t *r, struct ctx *ctx, const char *name, int64_t n)
+static bool number_header_set(ngx_http_request_t *r, struct ctx *ctx, const char *name, int64_t n)
 {
-	return response_header_add(
+	return response_header_set(
 		r, name, span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
 }
 
@@ -107,6 +107,30 @@ static bool retry_is_futile(const struct ctx *ctx)
 	       ctx->verdict.limit.reset_s > LONGEST_RETRY_WAIT_S;
 }
 
+/* Returns whether the backend's own limit will stop the caller before the gateway's. The headers
+ * of a cached response are out of date. */
+static bool backend_limit_is_nearer(const ngx_http_request_t *r, const struct verdict_limit *l)
+{
+	if (!r->upstream || r->cached || r->err_status != 0)
+		return false;
+	const ngx_table_elt_t *h = response_header(r, "ratelimit-remaining");
+	const ngx_int_t remaining = h ? ngx_atoi(h->value.data, h->value.len) : NGX_ERROR;
+
+	return r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ||
+	       (remaining != NGX_ERROR && remaining < (ngx_int_t)l->remaining);
+}
+
+/* Replaces all RateLimit headers, so that those of two limits are never mixed. */
+static bool limit_headers_set(ngx_http_request_t *r, struct ctx *ctx, const struct verdict_limit *l)
+{
+	header_foreach (h, &r->headers_out.headers)
+		if (span_starts_nocase(span_of_ngx(&h->key), "ratelimit-"))
+			response_header_remove(&r->headers_out, h);
+	return number_header_set(r, ctx, "RateLimit-Limit", l->count) &&
+	       number_header_set(r, ctx, "RateLimit-Remaining", l->remaining) &&
+	       number_header_set(r, ctx, "RateLimit-Reset", l->reset_s);
+}
+
 /* Adds Retry-After to temporary refusals, and the RateLimit headers if they are enabled. */
 static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 {
@@ -115,19 +139,17 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
 		ctx->refusal == REFUSAL_OVERLOADED ||
 		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
-		return number_header_add(r, ctx, "Retry-After", RETRY_AFTER_S) ? NGX_OK : NGX_ERROR;
+		return number_header_set(r, ctx, "Retry-After", RETRY_AFTER_S) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
-		!number_header_add(r, ctx, "Retry-After", l->reset_s))
+		!number_header_set(r, ctx, "Retry-After", l->reset_s))
 		return NGX_ERROR;
-	if (retry_is_futile(ctx) && !response_header_add(r, "X-Should-Retry", span_of("false")))
+	if (retry_is_futile(ctx) && !response_header_set(r, "X-Should-Retry", span_of("false")))
 		return NGX_ERROR;
 	if (ctx->verdict.cost && ctx->verdict.cost->shown.count > 0)
 		l = &ctx->verdict.cost->shown;
-	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
+	if (l->count == 0 || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;
-	ctx->has_limit_headers = number_header_add(r, ctx, "RateLimit-Limit", l->count) &&
-				 number_header_add(r, ctx, "RateLimit-Remaining", l->remaining) &&
-				 number_header_add(r, ctx, "RateLimit-Reset", l->reset_s);
+	ctx->has_limit_headers = backend_limit_is_nearer(r, l) || limit_headers_set(r, ctx, l);
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;
 }
 
@@ -136,7 +158,6 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 static ngx_int_t response_refuse(struct ctx *ctx, enum refusal_id refusal, const char *remedy)
 {
 	ngx_http_clean_header(ctx->request);
-	ctx->has_limit_headers = false;
 	ctx->error = refusal;
 	ctx->verdict.detail = remedy;
 	return refusals[refusal].status;
@@ -367,7 +388,7 @@ static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 	/* By default, only requests for health, metrics or /stage (is_quiet) get the header. */
 	if (!ctx->is_quiet && m->revision_everywhere != 1)
 		return NGX_OK;
-	return response_header_add(r, "X-Apim-Revision", span_of_ngx(&m->revision)) ? NGX_OK
+	return response_header_set(r, "X-Apim-Revision", span_of_ngx(&m->revision)) ? NGX_OK
 										    : NGX_ERROR;
 }
 

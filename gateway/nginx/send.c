@@ -39,6 +39,14 @@ void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h)
 	}
 }
 
+bool response_header_set(ngx_http_request_t *r, const char *name, struct span value)
+{
+	header_foreach (h, &r->headers_out.headers)
+		if (header_is(h, name))
+			response_header_remove(&r->headers_out, h);
+	return response_header_add(r, name, value);
+}
+
 void response_set_type(ngx_http_request_t *r, struct span type)
 {
 	r->headers_out.content_type = span_to_ngx(type);

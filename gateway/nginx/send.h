@@ -20,6 +20,8 @@ ngx_int_t response_send_body(ngx_http_request_t *r, ngx_int_t rc, struct span bo
 /* Sets the status, type, length and headers from the verdict. Returns false if out of memory. */
 bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v);
 bool response_header_push(ngx_http_request_t *r, const char *name, struct span value);
+/* Adds a header that may occur only once, in place of any others with its name. */
+bool response_header_set(ngx_http_request_t *r, const char *name, struct span value);
 void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h);
 void response_set_type(ngx_http_request_t *r, struct span type);
 ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name); /* or NULL */

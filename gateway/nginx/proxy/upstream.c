@@ -220,7 +220,7 @@ ngx_int_t upstream_complete_refusal(ngx_http_request_t *r, struct ctx *ctx)
 	const char *wait_s = arena_printf(ctx->arena, "%u",
 		breaker_retry_after_s(p->outcome.breaker, (int64_t)ngx_current_msec));
 
-	return response_header_add(r, "Retry-After", span_of(wait_s)) ? NGX_OK : NGX_ERROR;
+	return response_header_set(r, "Retry-After", span_of(wait_s)) ? NGX_OK : NGX_ERROR;
 }
 
 ngx_int_t upstream_add_cookie(ngx_http_request_t *r UNUSED, struct ctx *ctx)

@@ -10,7 +10,7 @@ from support.calls import head_of
 from support.pod import Pod
 from support.route_lists import STUB, jwt_securities
 from support.routed import PROTOCOLS, serve
-from support.traffic import say, url
+from support.traffic import daily, say, url
 
 ALL = {"path": "/*", "open": True}
 
@@ -79,4 +79,27 @@ def a_compressed_response_is_cached_only_for_the_same_accept_encoding(world, _):
     edit(ALL, responseCache={"maxSeconds": 60})
     path, gzip = say("x", "Content-Encoding:gzip", "Cache-Control:max-age=60"), "-HAccept-Encoding: gzip"
     assert [is_cached(gzip), is_cached(gzip), is_cached()] == [False, True, False]
+    return gateway
+
+
+@pytest.mark.story
+def a_caller_gets_one_set_of_rate_limit_headers(world, _):
+    def limits(left, status=200):
+        own = [] if left is None else ["RateLimit-Limit:10", f"RateLimit-Remaining:{left}", "RateLimit-Policy:10;w=1"]
+        headers = head_of(gateway, "--http2", say("", "X-Apim-Revision:inner", *own, status=status))[1]
+        assert len(headers.get_all("X-Apim-Revision")) == 1
+        return [headers.get_all("RateLimit-" + name) for name in ("Limit", "Remaining", "Policy")]
+
+    conf = {
+        "version": 10,
+        "policies": {"resourcePolicies": [{"nine": daily(9)}]},
+        "settings": {"rateLimitHeaders": True},
+        "api": {"backends": [{"url": url(world.backend.port)}], "routes": [ALL], "rateLimits": ["nine"]},
+    }
+    gateway = Pod(world, STUB, conf, GATEWAY_REVISION_HEADER="1").gateway.start()
+    assert limits(None) == [["9"], ["8"], None]
+    assert limits(8) == [["9"], ["7"], None]
+    assert limits(2) == [["10"], ["2"], ["10;w=1"]]
+    assert limits(8, 429) == [["10"], ["8"], ["10;w=1"]]
+    assert limits(None, 429) == [None, None, None]
     return gateway
