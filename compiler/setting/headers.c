@@ -14,7 +14,6 @@
 
 enum {
 	MAX_CLAIM_NAME = 1024,
-	LONG_CACHING_S = 3600,
 };
 
 /* Refuses a header's name, unless `why` is NULL. */
@@ -81,21 +80,6 @@ static bool name_suggests_secret(const char *name)
 	return false;
 }
 
-static bool directive_is_long(const char *cache_control, const char *directive)
-{
-	const char *found = strcasestr(cache_control, directive);
-
-	return found && strtol(found + strlen(directive), NULL, 10) >= LONG_CACHING_S;
-}
-
-/* Adds a note if the value lets browsers or a CDN keep an error for a long time. */
-static void cache_control_check(struct reader *r, struct place p, const char *value)
-{
-	if (directive_is_long(value, "max-age=") || directive_is_long(value, "s-maxage="))
-		reader_note(r, p,
-			"also applies to errors, such as a 404 or the gateway's own 502, so caches may keep those just as long; let the backend send this header, or write a shorter time");
-}
-
 static void set_read(
 	struct reader *r, struct place p, enum header_action action, struct header_rules *rules)
 {
@@ -114,9 +98,6 @@ static void set_read(
 		else if (action == HEADER_SET_IN_REQUEST && name_suggests_secret(name))
 			reader_warn(r, "PasswordInDocument", at,
 				"looks like a secret, and all who can read the API, its pods or its image can read it; use a Secret of spec.backendSecrets with the entries header and value");
-		else if (action == HEADER_CHANGE_IN_RESPONSE &&
-			 str_eq_nocase(name, "Cache-Control"))
-			cache_control_check(r, at, value);
 		value_check_variables(r, at);
 		value_check_placeholders(r, at);
 		rules->set[rules->n_set++] = (struct answer_header){ name, value };

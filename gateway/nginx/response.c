@@ -4,6 +4,7 @@
 #include "gateway/nginx/response.h"
 
 #include "gateway/core/auth/revoked.h"
+#include "gateway/core/contract/cache_control.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/nginx/auth/authorization.h"
@@ -24,6 +25,7 @@
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/send.h"
+#include "lib/base/str.h"
 
 enum {
 	RETRY_AFTER_S = 5, /* for refusals whose end is not known */
@@ -357,6 +359,17 @@ static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 	return response_header_add(r, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
 }
 
+/* Returns the rule for Cache-Control if it would let caches keep this error, or else NULL. */
+static const struct answer_header *rule_for_successes(
+	const ngx_http_request_t *r, const struct header_rules *rules)
+{
+	for (size_t i = 0; r->headers_out.status >= NGX_HTTP_BAD_REQUEST && i < rules->n_set; i++)
+		if (str_eq_nocase(rules->set[i].name, "cache-control") &&
+			!cache_control_forbids_reuse(span_of(rules->set[i].value)))
+			return &rules->set[i];
+	return NULL;
+}
+
 /* Applies the rules for response headers. It runs after the cache and the hooks, which see
  * the backend's own headers. */
 static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
@@ -370,11 +383,15 @@ static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (!rules)
 		return NGX_OK;
+	const struct answer_header *skipped = rule_for_successes(r, rules);
+
 	header_foreach (h, &r->headers_out.headers)
-		if (header_rules_replace(rules, span_of_ngx(&h->key)))
+		if (header_rules_replace(rules, span_of_ngx(&h->key)) &&
+			!(skipped && header_is(h, skipped->name)))
 			response_header_remove(&r->headers_out, h);
 	for (size_t i = 0; i < rules->n_set; i++)
-		if (!response_header_push(r, rules->set[i].name, span_of(rules->set[i].value)))
+		if (&rules->set[i] != skipped &&
+			!response_header_push(r, rules->set[i].name, span_of(rules->set[i].value)))
 			return NGX_ERROR;
 	return NGX_OK;
 }

@@ -19,6 +19,16 @@ bool cache_control_has(struct span list, const char *name)
 	return false;
 }
 
+bool cache_control_forbids_reuse(struct span value)
+{
+	if (cache_control_has(value, "no-store") || cache_control_has(value, "no-cache"))
+		return true;
+	if (cache_control_has(value, "s-maxage") && !cache_control_has(value, "s-maxage=0"))
+		return false;
+	return cache_control_has(
+		value, cache_control_has(value, "max-age") ? "max-age=0" : "private");
+}
+
 bool traffic_forbids_caching(const struct contract_traffic *t)
 {
 	const struct header_rules *rules = t->response_headers;

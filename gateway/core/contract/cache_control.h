@@ -8,6 +8,9 @@
 /* Returns whether the header's value has the directive, with or without an argument. */
 bool cache_control_has(struct span list, const char *name);
 
+/* Returns whether the value keeps every cache from reusing a response without asking again. */
+bool cache_control_forbids_reuse(struct span value);
+
 /* Returns whether a response rule forbids shared caches to store the response. */
 bool traffic_forbids_caching(const struct contract_traffic *t);
 

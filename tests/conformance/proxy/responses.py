@@ -103,3 +103,18 @@ def a_caller_gets_one_set_of_rate_limit_headers(world, _):
     assert limits(8, 429) == [["10"], ["8"], ["10;w=1"]]
     assert limits(None, 429) == [None, None, None]
     return gateway
+
+
+@pytest.mark.story
+def a_rule_does_not_let_caches_keep_an_error(world, _):
+    gateway, edit = serve(world, False)
+    forbidding = "no-store", "no-cache", "private", "public, max-age=0"
+    for value in *forbidding, "max-age=86400", "private, max-age=60", "max-age=0, s-maxage=60":
+        down = {"path": "/down", "open": True, "backends": [{"url": url(1)}]}
+        edit(ALL, down, headers={"response": {"set": {"Cache-Control": value, "X-Team": "shop"}}})
+        for path, on_error in (say("", "Cache-Control:max-age=1", status=404), ["max-age=1"]), ("/down", None):
+            headers = head_of(gateway, "--http2", path)[1]
+            assert headers.get_all("Cache-Control") == ([value] if value in forbidding else on_error), value
+            assert headers["X-Team"] == "shop"
+        assert head_of(gateway, "--http2", say("", "Cache-Control:max-age=1"))[1].get_all("Cache-Control") == [value]
+    return gateway

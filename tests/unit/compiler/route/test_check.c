@@ -380,22 +380,6 @@ static void a_star_in_the_value_of_when_gets_a_note(void **state UNUSED)
 	assert_string_equal(note_of(a, WHEN("")), "");
 }
 
-static void a_response_rule_for_long_caching_gets_a_note(void **state UNUSED)
-{
-#define RESPONSE(header) "headers: {response: {set: {" header "}}}"
-	AUTO(arena_auto) struct arena *a = arena_new();
-
-	assert_non_null(strstr(note_of(a, RESPONSE("Cache-Control: 'public, max-age=315360000'")),
-		"spec.routes[0].headers.response.set.Cache-Control: also applies to errors"));
-	assert_string_not_equal(
-		note_of(a, RESPONSE("cache-control: 'max-age=0, S-Maxage=3600'")), "");
-	assert_string_equal(note_of(a, RESPONSE("Cache-Control: max-age=3599")), "");
-	assert_string_equal(
-		note_of(a, RESPONSE("Strict-Transport-Security: max-age=31536000")), "");
-	assert_string_equal(
-		note_of(a, "headers: {request: {set: {Cache-Control: max-age=3600}}}"), "");
-}
-
 static void an_api_has_at_most_128_routes(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -425,7 +409,6 @@ int main(void)
 		cmocka_unit_test(a_rule_for_a_prefix_lifts_no_scope_of_a_wider_route),
 		cmocka_unit_test(validation_without_a_document_gets_a_warning),
 		cmocka_unit_test(a_star_in_the_value_of_when_gets_a_note),
-		cmocka_unit_test(a_response_rule_for_long_caching_gets_a_note),
 		cmocka_unit_test(an_api_has_at_most_128_routes),
 	};
 
