@@ -276,6 +276,17 @@ static bool location_means_backend(struct arena *a, const struct verdict *v,
 	return urls_are_alike(a, l->path, verdict_backend_target(a, v, t));
 }
 
+/* Returns whether the URL only adds a last slash to the forwarded path, or removes it. Such a
+ * redirect means the backend's path, even if that begins like the public prefix. */
+static bool location_toggles_slash(struct arena *a, const struct verdict *v,
+	const struct location *l, const struct contract_target *t)
+{
+	const struct span sent = span_before(verdict_backend_target(a, v, t), '?');
+
+	return urls_are_alike(a, l->path, sent) &&
+	       !paths_are_equal(a, span_before(l->path, '#'), sent);
+}
+
 /* Returns whether the gateway's URL is the one that was called, including its query. */
 static bool url_is_called(const struct verdict *v, const char *url)
 {
@@ -307,9 +318,9 @@ static const char *location_translate(const struct core *core, struct arena *a,
 	if (!url_skip(&rest, t->path))
 		return NULL;
 	const struct contract_path *as_sent = is_public ? documented_path(core, a, l->path) : NULL;
-	const bool is_certain =
-		location_means_backend(a, v, l, t, own) &&
-		!(is_public && location_has_public_prefix(core, v, l, t, own, as_sent));
+	const bool is_certain = location_means_backend(a, v, l, t, own) &&
+				(!is_public || location_toggles_slash(a, v, l, t) ||
+					!location_has_public_prefix(core, v, l, t, own, as_sent));
 	const struct span path = span_before(span_before(rest, '#'), '?');
 	const char *moved = caller_path_find(core, a, v, t, path, is_certain);
 
@@ -363,9 +374,10 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	if (!location_names_target(l, t))
 		return NULL;
 	const struct path_prefixes own = call_prefixes(a, v, t);
-	const char *rewritten = location_has_forwarded_prefix(a, v, l, own)
-					? arena_dupn(a, l->path.at, l->path.n)
-					: location_translate(core, a, v, l, t, own);
+	const char *rewritten =
+		location_has_forwarded_prefix(a, v, l, own) && !location_toggles_slash(a, v, l, t)
+			? arena_dupn(a, l->path.at, l->path.n)
+			: location_translate(core, a, v, l, t, own);
 
 	if (!rewritten || path_names_host(span_of(rewritten)))
 		return NULL;

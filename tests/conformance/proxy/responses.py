@@ -118,3 +118,14 @@ def a_rule_does_not_let_caches_keep_an_error(world, _):
             assert headers["X-Team"] == "shop"
         assert head_of(gateway, "--http2", say("", "Cache-Control:max-age=1"))[1].get_all("Cache-Control") == [value]
     return gateway
+
+
+@pytest.mark.story
+def a_redirect_that_adds_a_slash_is_mapped_although_it_begins_like_the_prefix(world, _):
+    gateway, edit = serve(world, False)
+    with_prefix = {"headers": {"request": {"fromRequest": {"X-Forwarded-Prefix": "prefix"}}}}
+    with slash_redirects() as backends:
+        for fields in {}, {"preserveHost": True}, {"preserveHost": True} | with_prefix, {"rewriteRedirects": True}:
+            edit({"path": "/users/*", "open": True, "backendPath": "/*"} | fields, backends=backends)
+            assert head_of(gateway, "--http2", "/users/users")[1]["Location"] == "/users/users/", fields
+    return gateway
