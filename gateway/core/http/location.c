@@ -90,19 +90,38 @@ bool location_placeholder_is_known(const char *template, struct span placeholder
 					      : position_find(template, placeholder, &ignored);
 }
 
+/* Returns the part of the call's path that the template's "*" matches, with its first slash. It is
+ * empty for the bare prefix. */
+static struct span wildcard_rest(struct arena *a, const struct route *route, const char *template)
+{
+	struct span rest = route->is_base_path ? span_of("") : route_forward(a, route, span_of(""));
+
+	for (const char *c = strchr(template + 1, '/'); c && rest.n > 0; c = strchr(c + 1, '/'))
+		(void)segment_cut(&rest);
+	return rest;
+}
+
 /* Returns the placeholder's value in the call, in which percent-escapes are not decoded. */
 static struct span value_find(
 	struct arena *a, const struct route *route, const char *template, struct span placeholder)
 {
 	struct position p;
-	struct span rest;
 
 	if (position_find(template, placeholder, &p))
 		return route_capture(route, p.segment, p.slot, false).sent;
-	rest = route_forward(a, route, span_of(""));
-	for (const char *c = strchr(template + 1, '/'); c && rest.n > 0; c = strchr(c + 1, '/'))
-		(void)segment_cut(&rest);
-	return span_from(rest, 1);
+	return span_from(wildcard_rest(a, route, template), 1);
+}
+
+/* Removes the slash before a "{*}" that ends the URL's path, unless it is the path's only one. */
+static const char *wildcard_slash_remove(struct arena *a, const char *url)
+{
+	const char *path = url + location_origin_length(url);
+	const char *end = path + strcspn(path, "?#");
+	const size_t n = strlen("/" WILDCARD);
+
+	if ((size_t)(end - path) <= n || !str_starts(end - n, "/" WILDCARD))
+		return url;
+	return arena_printf(a, "%.*s%s", (int)(end - n - url), url, end - n + 1);
 }
 
 static void text_add_encoded(struct str *url, struct span text, const char *kept)
@@ -128,8 +147,9 @@ static const char *characters_kept_after(const char *url)
 static char *parameters_fill(
 	struct arena *a, const struct route *route, const char *template, const char *written)
 {
+	const bool is_bare = str_ends(template, "/*") && wildcard_rest(a, route, template).n == 0;
 	const size_t n_origin = location_origin_length(written);
-	const char *rest = written + n_origin;
+	const char *rest = (is_bare ? wildcard_slash_remove(a, written) : written) + n_origin;
 	struct str url;
 
 	str_init(&url, a, MAX_URL_BYTES);

@@ -132,6 +132,7 @@ def no_text_of_a_caller_changes_the_host_of_a_redirect(world, _):
 @pytest.mark.story
 def a_redirect_of_a_route_gets_the_rest_of_the_path(world, _):
     targets = {"/old/*": "/a/new/{*}", "/users/{id}/*": "/a/people/{id}/{*}", "/*": "/b/{*}"}
+    targets |= {"/top/*": "/{*}", "/far/*": "https://shop.test/{*}"}
     routes = [
         {
             "path": path,
@@ -144,10 +145,13 @@ def a_redirect_of_a_route_gets_the_rest_of_the_path(world, _):
     gateway = serve(world, OPEN + "paths: {/documented: {get: {}}}", api={"routes": routes})
     rows = {
         "/old/x/y%20z/?q=1": "/a/new/x/y%20z/?q=1",
-        "/old": "/a/new/",
+        "/old": "/a/new",
+        "/old/": "/a/new/",
+        "/top": "/",
+        "/far": "https://shop.test/",
         "/users/7/cart": "/a/people/7/cart",
         "/other/x": "/b/other/x",
-        "": "/b/",
+        "": "/b",
     }
     for path, expected in rows.items():
         response = call(gateway, "/a" + path, method="POST")
