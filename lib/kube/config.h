@@ -15,6 +15,7 @@ struct kube_config {
 	const char *server_name; /* in the server's certificate; NULL: the host of `server` */
 	const char *ns;		 /* default namespace, never NULL */
 	const char *ca;		 /* PEM; NULL: the system's trust store */
+	const char *ca_file;	 /* where `ca` was read from, or NULL */
 	const char *cert;	 /* client certificate, PEM, or NULL */
 	const char *key;	 /* its private key, PEM */
 	const char *token;	 /* bearer token or NULL */

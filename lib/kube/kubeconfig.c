@@ -102,6 +102,7 @@ static bool read_cluster(const struct source *s, const struct json *cluster,
 	struct kube_config *ret, struct err *err)
 {
 	const char *server = json_get_str(cluster, "server");
+	const char *ca_file = json_get_str(cluster, "certificate-authority");
 
 	if (str_empty(server) ||
 		(!str_starts(server, "https://") && !str_starts(server, "http://")))
@@ -111,6 +112,8 @@ static bool read_cluster(const struct source *s, const struct json *cluster,
 	ret->server = without_slash(s->arena, server);
 	ret->insecure = json_get_bool(cluster, "insecure-skip-tls-verify", false);
 	ret->proxy = json_get_str(cluster, "proxy-url");
+	if (!str_empty(ca_file) && str_empty(json_get_str(cluster, "certificate-authority-data")))
+		ret->ca_file = relative_to(s, ca_file);
 	return read_pem(s, cluster, "certificate-authority", &ret->ca, err);
 }
 
@@ -269,7 +272,9 @@ bool config_from_pod(struct arena *a, const char *dir, const char *host, const c
 	struct kube_config *ret, struct err *err)
 {
 	const bool v6 = strchr(host, ':') != NULL; /* needs brackets in a URL */
-	struct kube_config c = { .proxy = "", .ns = "default" };
+	struct kube_config c = {
+		.proxy = "", .ns = "default", .ca_file = arena_printf(a, "%s/ca.crt", dir)
+	};
 	struct err no_namespace;
 	const char *ns;
 	struct str server;
@@ -277,7 +282,7 @@ bool config_from_pod(struct arena *a, const char *dir, const char *host, const c
 	str_init(&server, a, 512);
 	str_addf(&server, "https://%s%s%s:%s", v6 ? "[" : "", host, v6 ? "]" : "", port);
 	if (!str_ok(&server, "KUBERNETES_SERVICE_HOST", err) ||
-		!read_text(a, arena_printf(a, "%s/ca.crt", dir), &c.ca, err))
+		!read_text(a, c.ca_file, &c.ca, err))
 		return false;
 	if (read_text(a, arena_printf(a, "%s/namespace", dir), &ns, &no_namespace))
 		c.ns = trimmed(a, ns);

@@ -31,6 +31,8 @@ enum {
 
 struct wire {
 	const struct kube_config *config;
+	const char *ca;		/* the config's, or what its file has contained since */
+	struct arena *ca_texts; /* keeps every version, because open transfers have no copy */
 	struct token *token;
 	const char *user_agent;
 	long max_connections;
@@ -106,6 +108,8 @@ struct wire *wire_new(const struct kube_config *config, struct token *token, con
 	if (!w || curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
 		abort();
 	w->config = config;
+	w->ca = config->ca;
+	w->ca_texts = arena_new();
 	w->token = token;
 	w->user_agent = user_agent;
 	w->max_connections = max_connections;
@@ -134,6 +138,7 @@ void wire_free(struct wire *w)
 	check_multi(curl_multi_cleanup(w->multi));
 	curl_global_cleanup();
 	(void)close(w->epoll);
+	arena_free(w->ca_texts);
 	free(w);
 }
 
@@ -321,15 +326,17 @@ static struct curl_blob blob(const char *pem)
 	return (struct curl_blob){ p.out, strlen(pem), CURL_BLOB_NOCOPY };
 }
 
-static void set_tls(CURL *easy, const struct kube_config *c)
+static void set_tls(CURL *easy, const struct wire *w)
 {
+	const struct kube_config *c = w->config;
+
 	SET(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
 	if (c->insecure) {
 		SET(easy, CURLOPT_SSL_VERIFYPEER, 0L);
 		SET(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	}
-	if (c->ca) {
-		struct curl_blob ca = blob(c->ca);
+	if (w->ca) {
+		struct curl_blob ca = blob(w->ca);
 
 		/* Otherwise every authority that the system trusts could vouch for the cluster. */
 		SET(easy, CURLOPT_CAPATH, NULL);
@@ -361,7 +368,7 @@ static void set_connection(CURL *easy, const struct wire *w)
 	SET(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1); /* docs/adr/0039 */
 	if (c->proxy)
 		SET(easy, CURLOPT_PROXY, c->proxy);
-	set_tls(easy, c);
+	set_tls(easy, w);
 }
 
 static void add_header(struct transfer *t, struct arena *mem, const char *name, const char *value)
@@ -482,10 +489,26 @@ static enum err_code fate(CURLcode code)
 	}
 }
 
+/* Follows a rotation of the cluster's CA. A file that is empty or cannot be read changes nothing.
+ */
+static void ca_read_again(struct wire *w)
+{
+	AUTO(arena_auto) struct arena *mem = arena_new();
+	struct err ignored;
+	size_t n;
+	const char *text = config_read_file(mem, w->config->ca_file, &n, &ignored);
+
+	if (!str_empty(text) && !str_eq(text, w->ca))
+		w->ca = arena_dup(w->ca_texts, text);
+}
+
 static void fail(struct transfer *t, CURLcode code)
 {
 	const char *server = t->wire->config->server;
 
+	if ((code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE) &&
+		t->wire->config->ca_file)
+		ca_read_again(t->wire);
 	if (fate(code) == ERR_LIMIT)
 		err_set(&t->x.err, ERR_LIMIT, "%s: the answer is longer than %zu bytes", server,
 			t->x.body.max);

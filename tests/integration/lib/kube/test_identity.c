@@ -2,6 +2,8 @@
 /* full (wide): it starts an API server, and unit tests cover the same features */
 #include <unistd.h>
 
+#include "lib/kube/config.h"
+#include "lib/x509/make.h"
 #include "tests/support/kube.h"
 #include "tests/support/ping.h"
 
@@ -94,6 +96,25 @@ static void a_server_that_our_authority_did_not_sign_is_not_talked_to(void **sta
 	kube_free(careless);
 }
 
+static void a_rotated_authority_is_read_after_a_failed_verification(void **state)
+{
+	struct fixture *f = *state;
+	const struct authority other = { .common_name = "other", .seed = { 1 } };
+	struct issued old;
+	size_t n;
+
+	ok(f, authority_issue(f->a, &other, "a.example", 0, 1, &old, &f->err));
+	struct kube *k = client(f, getenv("APISERVER"),
+		arena_printf(f->a, ", certificate-authority: '%s'",
+			write_file(f->a, "ca", old.certificate)),
+		arena_printf(f->a, "token: '%s'", getenv("APISERVER_TOKEN")));
+
+	write_file(f->a, "ca", config_read_file(f->a, getenv("APISERVER_CA"), &n, &f->err));
+	fails(f, kube_ping(k, &f->err), ERR_DENIED);
+	ok(f, kube_ping(k, &f->err));
+	kube_free(k);
+}
+
 static void a_server_that_is_not_there_is_unavailable(void **state)
 {
 	struct fixture *f = *state;
@@ -110,6 +131,7 @@ int main(void)
 		cmocka_unit_test(wrong_credentials_are_denied),
 		cmocka_unit_test(a_renewed_token_file_is_used_at_once),
 		cmocka_unit_test(a_server_that_our_authority_did_not_sign_is_not_talked_to),
+		cmocka_unit_test(a_rotated_authority_is_read_after_a_failed_verification),
 		cmocka_unit_test(a_server_that_is_not_there_is_unavailable),
 	};
 
