@@ -157,16 +157,16 @@ char *operator_secret_missing(struct arena *a, const struct world *w)
 
 /* ---- the certificates of the bus ---- */
 
-int64_t operator_bus_expiry_s(const struct world *w)
+struct validity operator_bus_validity(const struct world *w)
 {
 	if (!operator_owns(w))
-		return 0;
+		return (struct validity){ 0 };
 	const struct json *secret = world_get(w, KIND_SECRET, w->system_ns, BUS_TLS_SECRET);
 	const char *chain = data_entry(w->arena, secret, "tls.crt", NULL);
 	const char *ca = data_entry(w->arena, secret, "ca.crt", NULL);
 	const char *all = arena_printf(w->arena, "%s\n%s", chain ? chain : "", ca ? ca : "");
 
-	return chain_expiry_s(all, strlen(all));
+	return chain_validity(all, strlen(all), w->now_s);
 }
 
 /* ---- operator-status ---- */

@@ -14,7 +14,8 @@
 #define SECURITY_SVC_OPERATOR_H
 
 #include <stdbool.h>
-#include <stdint.h>
+
+#include "lib/x509/validity.h"
 
 struct arena;
 struct needs;
@@ -33,9 +34,9 @@ void operator_report(struct plan *p);
 void operator_keep_secret(struct plan *p); /* creates it from w->observed (observe.h) */
 bool operator_wants_secret(const struct world *w);
 
-/* Returns the earliest expiry of the bus's certificates. Returns 0 if there are none, and for any
+/* Returns the dates of the bus's most urgent certificate. They are 0 if there is none, and for any
  * other Security. */
-int64_t operator_bus_expiry_s(const struct world *w);
+struct validity operator_bus_validity(const struct world *w);
 
 /* Says that the Secret is missing, and how to get it back or a new one. */
 char *operator_secret_missing(struct arena *a, const struct world *w);

@@ -14,6 +14,7 @@
 #include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/x509/validity.h"
 #include "security-svc/announcement.h"
 #include "security-svc/compile.h"
 #include "security-svc/compromised.h"
@@ -23,7 +24,6 @@
 
 enum {
 	MAX_NAME = 244, /* so that <name>-security is a name, too */
-	WARN_S = SECURITY_WARN_DAYS * 86400,
 };
 
 static bool uses_certificate(const struct security *s, const struct security_entry *e)
@@ -91,13 +91,18 @@ struct date {
 };
 
 /* What there is to say about one certificate now; reason NULL: nothing. */
+static int64_t certificate_warning_s(const struct compiled_cert *c)
+{
+	return validity_warning_s((struct validity){ c->not_before, c->not_after });
+}
+
 static struct date certificate_date(const struct compiled_cert *c, int64_t now)
 {
 	if (c->not_after <= now)
 		return (struct date){ REASON_CERT_EXPIRED, "expired", c->not_after };
 	if (c->not_before > now)
 		return (struct date){ REASON_CERT_NOT_YET_VALID, "is valid from", c->not_before };
-	if (c->not_after - now <= WARN_S)
+	if (certificate_warning_s(c) <= now)
 		return (struct date){ REASON_CERT_EXPIRES_SOON, "expires", c->not_after };
 	return (struct date){ 0 };
 }
@@ -136,9 +141,11 @@ static struct check certificates_check(const struct world *w, const struct compi
  * The alert for certificates counts these conditions. */
 static void bus_certificates_add(const struct world *w, struct compiled *c)
 {
+	const struct validity bus = operator_bus_validity(w);
 	struct compiled_cert *dates = arena_alloc(w->arena, sizeof(*dates));
 
-	*dates = (struct compiled_cert){ BUS_TLS_SECRET, .not_after = operator_bus_expiry_s(w) };
+	*dates = (struct compiled_cert){ BUS_TLS_SECRET, .not_before = bus.not_before,
+		.not_after = bus.not_after };
 	if (dates->not_after == 0)
 		return;
 	c->has_certificates = true;
@@ -151,7 +158,7 @@ static void requeue_for_dates(struct plan *p, const struct compiled *c)
 	int64_t now = p->world->now_s;
 
 	vec_foreach (const struct compiled_cert *, cert, &c->certs) {
-		const int64_t moments[] = { cert->not_before, cert->not_after - WARN_S,
+		const int64_t moments[] = { cert->not_before, certificate_warning_s(cert),
 			cert->not_after };
 
 		for (size_t i = 0; i < ARRAY_LEN(moments); i++)

@@ -15,10 +15,6 @@ struct needs;
 struct plan;
 struct world;
 
-enum {
-	SECURITY_WARN_DAYS = 30, /* before a certificate expires */
-};
-
 void security_needs(const struct world *w, struct needs *n);
 bool security_reconcile(const struct world *w, struct plan *p, struct err *err) MUST_CHECK;
 

@@ -17,12 +17,11 @@
 
 enum {
 	DAY_S = 24 * 60 * 60,
-	WARN_S = 30 * DAY_S, /* the same as in security-svc */
 };
 
-/* When a certificate expires, and the kind and name of the object that contains it. */
+/* A certificate's dates, and the kind and name of the object that contains it. */
 struct expiry {
-	int64_t at_s; /* 0 if nothing expires */
+	struct validity dates;
 	const char *kind;
 	const char *name;
 	/* It has expired, but is not the first of its bundle. Bundles often have unused CAs. */
@@ -32,23 +31,24 @@ struct expiry {
 /* A tolerated expiry comes after all others that are reported, so that it hides none. */
 static int64_t expiry_rank(const struct inputs *in, struct expiry e)
 {
-	return e.is_tolerated ? in->world->now_s + WARN_S : e.at_s;
+	return e.is_tolerated ? in->world->now_s + VALIDITY_MAX_WARNING_S
+			      : validity_rank(e.dates, in->world->now_s);
 }
 
 static void keep_earlier(const struct inputs *in, struct expiry *first, struct expiry other)
 {
-	if (other.at_s > 0 &&
-		(first->at_s == 0 || expiry_rank(in, other) < expiry_rank(in, *first)))
+	if (expiry_rank(in, other) < expiry_rank(in, *first))
 		*first = other;
 }
 
 static struct expiry bundle_expiry(const struct inputs *in, struct span bundle, const char *secret)
 {
-	struct expiry e = { chain_expiry_s(bundle.at, bundle.n), "Secret", secret, false };
+	struct expiry e = { chain_validity(bundle.at, bundle.n, in->world->now_s), "Secret", secret,
+		false };
 	struct err ignored;
 	struct cert first;
 
-	e.is_tolerated = e.at_s > 0 && e.at_s <= in->world->now_s &&
+	e.is_tolerated = e.dates.not_after > 0 && e.dates.not_after <= in->world->now_s &&
 			 !(cert_read(in->arena, bundle.at, bundle.n, &first, &ignored) &&
 				 first.not_after <= in->world->now_s);
 	return e;
@@ -77,7 +77,8 @@ static struct expiry first_expiry(const struct inputs *in)
 		for (size_t i = 0; i < s->n_issuers; i++)
 			for (size_t k = 0; k < s->issuers[i].n_keys; k++)
 				keep_earlier(in, &first,
-					(struct expiry){ s->issuers[i].keys[k].not_after,
+					(struct expiry){ { s->issuers[i].keys[k].not_before,
+								 s->issuers[i].keys[k].not_after },
 						"Security", s->name, false });
 	for (size_t i = 0; i < in->n_certificates; i++) {
 		const struct toolkit_certificate *c = &in->certificates[i];
@@ -164,36 +165,37 @@ static struct check all_not_before_check(const struct inputs *in)
 	return c;
 }
 
-/* Checks the certificate that expires first. The message changes once a day, which emits an Event.
+/* Checks the most urgent certificate. The message changes once a day, which emits an Event.
  * The warning never stalls the API, so it cannot hide a failure that affects callers. */
 static struct check first_expiry_check(const struct inputs *in)
 {
 	struct arena *a = in->arena;
 	const struct expiry e = first_expiry(in);
-	const int64_t left_s = e.at_s - in->world->now_s;
+	const int64_t left_s = e.dates.not_after - in->world->now_s;
+	const int64_t quiet_s = validity_warning_s(e.dates) - in->world->now_s;
 	const int64_t days = (left_s + DAY_S - 1) / DAY_S;
 
 	/* Check again when the warning is due. If nothing expires, the delay is negative and is
 	 * ignored. */
-	if (e.at_s == 0 || left_s > WARN_S)
-		return check_again(CHECK_NONE, left_s - WARN_S);
+	if (e.dates.not_after == 0 || quiet_s > 0)
+		return check_again(CHECK_NONE, quiet_s);
 	if (e.is_tolerated)
 		return check_again(
 			check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON,
 				PATIENCE_ENDLESS,
 				"a further certificate in the bundle of %s \"%s\" expired at %s; remove or replace it",
-				e.kind, e.name, clock_rfc3339(a, e.at_s * 1000)),
+				e.kind, e.name, clock_rfc3339(a, e.dates.not_after * 1000)),
 			DAY_S);
 	if (left_s <= 0)
 		return check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRED, PATIENCE_NONE,
 			"a certificate of %s \"%s\" expired at %s; replace it in its Secret",
-			e.kind, e.name, clock_rfc3339(a, e.at_s * 1000));
+			e.kind, e.name, clock_rfc3339(a, e.dates.not_after * 1000));
 	/* Check again when the number of days in the message drops by one. */
 	return check_again(
 		check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, PATIENCE_ENDLESS,
 			"a certificate of %s \"%s\" expires within %lld day%s, at %s; replace it in its Secret",
 			e.kind, e.name, (long long)days, days == 1 ? "" : "s",
-			clock_rfc3339(a, e.at_s * 1000)),
+			clock_rfc3339(a, e.dates.not_after * 1000)),
 		left_s - (days - 1) * DAY_S);
 }
 

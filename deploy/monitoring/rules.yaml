@@ -109,7 +109,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: A certificate of an API, a Security or the bus expires within 30 days.
+          summary: A certificate of an API, a Security or the bus expires soon.
           description: Renew the certificate that condition CertificatesValid names in kubectl describe apis,sharedgateways,securities -A.
       - alert: ApimObjectFailing
         expr: |

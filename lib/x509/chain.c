@@ -88,28 +88,39 @@ char *chain_pem(struct arena *a, const void *bytes, size_t n, struct err *err)
 	return arena_dupn(a, at, length > 0 ? (size_t)length : 0);
 }
 
-/* Frees the certificate, and returns the earlier of its notAfter and first_s. 0 stands for none. */
-static int64_t expiry_take(X509 *x, int64_t first_s)
+static int64_t time_seconds(const ASN1_TIME *t)
 {
 	struct tm tm;
-	const int64_t own_s =
-		x && ASN1_TIME_to_tm(X509_get0_notAfter(x), &tm) == 1 ? timegm(&tm) : first_s;
 
-	X509_free(x);
-	return first_s == 0 || own_s < first_s ? own_s : first_s;
+	return ASN1_TIME_to_tm(t, &tm) == 1 ? timegm(&tm) : 0;
 }
 
-int64_t chain_expiry_s(const void *bytes, size_t n)
+/* Frees the certificate, which may be NULL, and returns the more urgent of its dates and `other`.
+ */
+static struct validity validity_take(X509 *x, struct validity other, int64_t now_s)
 {
+	if (!x)
+		return other;
+	const struct validity own = { time_seconds(X509_get0_notBefore(x)),
+		time_seconds(X509_get0_notAfter(x)) };
+
+	X509_free(x);
+	return validity_rank(own, now_s) < validity_rank(other, now_s) ? own : other;
+}
+
+struct validity chain_validity(const void *bytes, size_t n, int64_t now_s)
+{
+	struct validity first = { 0 };
+
 	if (n == 0 || n > MAX_BYTES)
-		return 0;
+		return first;
 	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(bytes, (int)n);
 	const unsigned char *der = bytes;
-	int64_t first_s = expiry_take(d2i_X509(NULL, &der, (long)n), 0);
 	X509 *x;
 
+	first = validity_take(d2i_X509(NULL, &der, (long)n), first, now_s);
 	while (in && (x = PEM_read_bio_X509(in, NULL, NULL, NULL)))
-		first_s = expiry_take(x, first_s);
+		first = validity_take(x, first, now_s);
 	ERR_clear_error();
-	return first_s;
+	return first;
 }

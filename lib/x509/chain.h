@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "lib/x509/validity.h"
 
 struct arena;
 struct err;
@@ -14,8 +15,8 @@ struct err;
  * there is none, or one is damaged; a private key is refused and never quoted. */
 char *chain_pem(struct arena *a, const void *bytes, size_t n, struct err *err) MUST_CHECK;
 
-/* Returns the earliest notAfter of all certificates in a PEM or DER file, in seconds since 1970.
- * Returns 0 if the file has none. */
-int64_t chain_expiry_s(const void *bytes, size_t n);
+/* Returns the dates of the most urgent certificate in a PEM or DER file (see validity_rank), or
+ * zeroes if the file has none. */
+struct validity chain_validity(const void *bytes, size_t n, int64_t now_s);
 
 #endif

@@ -93,7 +93,7 @@ def a_caller_gets_one_set_of_rate_limit_headers(world, _):
     conf = {
         "version": 10,
         "policies": {"resourcePolicies": [{"nine": daily(9)}]},
-        "settings": {"rateLimitHeaders": True},
+        "settings": {"limitHeaders": True},
         "api": {"backends": [{"url": url(world.backend.port)}], "routes": [ALL], "rateLimits": ["nine"]},
     }
     gateway = Pod(world, STUB, conf, GATEWAY_REVISION_HEADER="1").gateway.start()

@@ -67,9 +67,8 @@ security() { k get security petstorejwt -o json | jq -r '.status.conditions[] | 
 # shellcheck disable=SC2053 # a pattern
 is_said() { local seen && seen=$(security) && echo "$seen" && [[ $seen == $1 ]]; }
 now "certificates are valid" is_said 'True Valid*'
-rm "$TMP/first.crt"
-issue first 10 >/dev/null
+"$REPO/tests/age-certificate.sh" "$TMP/first.crt" "$TMP/first.key"
 k create secret generic first-certificate --from-file=server.pem="$TMP/first.crt" --dry-run=client -o json | k apply --server-side --force-conflicts -f - >/dev/null
-within 30 "one that ends within 30 days is told" is_said 'True CertificateExpiresSoon: certificate of Secret "first-certificate" expires *'
+within 30 "one that ends soon is told" is_said 'True CertificateExpiresSoon: certificate of Secret "first-certificate" expires *'
 warned() { k get events -o json | jq -e '.items[] | select(.involvedObject.kind == "Security" and .type == "Warning" and .reason == "CertificateExpiresSoon")'; }
 within 30 "with a warning among the events" warned

@@ -72,7 +72,8 @@ test_1_a_security_waits_for_its_secret_and_follows_it() {
 	k create secret generic petstore-cert --from-file=server.pem="$TMP/cert.pem"
 	eventually condition security petstore Ready True Ready
 	k get secret petstore-security -o 'jsonpath={.data.security\.json}' | base64 -d | grep >/dev/null 'BEGIN PUBLIC KEY'
-	openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=i -days 10 -out "$TMP/cert.pem" 2>/dev/null
+	openssl req -x509 -newkey rsa:2048 -nodes -keyout "$TMP/key.pem" -subj /CN=i -out "$TMP/cert.pem" 2>/dev/null
+	"$REPO/tests/age-certificate.sh" "$TMP/cert.pem" "$TMP/key.pem"
 	k create secret generic petstore-cert --from-file=server.pem="$TMP/cert.pem" --dry-run=client -o yaml | k replace -f -
 	eventually condition security petstore CertificatesValid True CertificateExpiresSoon
 	k delete secret petstore-security

@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "lib/x509/validity.h"
 #include "security-svc/observe.h"
 #include "security-svc/security.h"
 #include "tests/support/gateway/gateway.h"
@@ -55,7 +56,7 @@ static void time_alone_changes_what_a_certificate_is_worth(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct test_world *t = petstore(a);
-	const int64_t soon = TO_S - (int64_t)SECURITY_WARN_DAYS * DAY_S;
+	const int64_t soon = TO_S - VALIDITY_MAX_WARNING_S;
 
 	assert_string_equal(test_condition(at(t, FROM_S - 1), COND_CERTIFICATES_VALID),
 		"False CertificateNotYetValid");
@@ -342,7 +343,7 @@ static void the_default_security_reports_the_certificates_of_the_bus(void **stat
 	for (size_t i = 0; i < ARRAY_LEN(entries); i++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
 		struct test_world *t = test_world_new(a);
-		const int64_t soon = TO_S - (int64_t)SECURITY_WARN_DAYS * DAY_S;
+		const int64_t soon = TO_S - VALIDITY_MAX_WARNING_S;
 
 		test_world_add(t,
 			arena_printf(a,

@@ -5,14 +5,17 @@
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
-static struct issued certificate_issue(struct served *s, int days)
+#define DAY_S INT64_C(86400)
+
+static struct issued certificate_issue(struct served *s, int age_days, int days_left)
 {
+	const int64_t start_s = s->memory.now_ms / 1000 - age_days * DAY_S;
 	const struct authority ca = { .common_name = "test", .seed = { 1 } };
 	struct issued ret;
 	struct err err;
 
 	assert_true(authority_issue(
-		s->arena, &ca, "a.example", s->memory.now_ms / 1000, days, &ret, &err));
+		s->arena, &ca, "a.example", start_s, age_days + days_left, &ret, &err));
 	return ret;
 }
 
@@ -20,12 +23,12 @@ static struct issued certificate_issue(struct served *s, int days)
 static void bundle_put(struct served *s, const char *secret, const char *entry, int expiring)
 {
 	struct arena *a = s->arena;
-	const struct issued first = certificate_issue(s, expiring == 0 ? 5 : 100);
+	const struct issued first = certificate_issue(s, 100, expiring == 0 ? 5 : 100);
 	const char *pem = first.certificate;
 
 	for (int i = 1; i < 3; i++)
-		pem = arena_printf(
-			a, "%s%s", pem, certificate_issue(s, expiring == i ? 5 : 100).certificate);
+		pem = arena_printf(a, "%s%s", pem,
+			certificate_issue(s, 100, expiring == i ? 5 : 100).certificate);
 	served_put(s, "Secret", secret,
 		arena_printf(a, "'data':{'%s':'%s','tls.key':'%s'}", entry,
 			base64_encode(a, pem, strlen(pem)),
@@ -79,10 +82,37 @@ static void only_the_first_certificate_of_a_bundle_stalls_its_api(void **state U
 	}
 }
 
+static void the_warning_begins_at_30_days_or_a_quarter_of_the_lifetime(void **state UNUSED)
+{
+	static const struct {
+		int age_days;
+		int days_left;
+		bool warns;
+	} cases[] = { { 30, 15, false }, { 35, 10, true }, { 300, 31, false }, { 300, 29, true } };
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+		/* A new certificate that ends earlier must not hide the warning. */
+		const char *pem = arena_printf(a, "%s%s", certificate_issue(s, 0, 6).certificate,
+			certificate_issue(s, cases[i].age_days, cases[i].days_left).certificate);
+
+		served_spec(s, "{'definition':{'endpointCertificates':['backend']}}");
+		served_put(s, "Secret", "backend",
+			arena_printf(
+				a, "'data':{'ca.crt':'%s'}", base64_encode(a, pem, strlen(pem))));
+		served_settle(s);
+		served_says(s, "CertificatesValid",
+			cases[i].warns ? arena_printf(a, "within %d days", cases[i].days_left)
+				       : "absent");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_certificate_of_every_bundle_counts),
+		cmocka_unit_test(the_warning_begins_at_30_days_or_a_quarter_of_the_lifetime),
 		cmocka_unit_test(only_the_first_certificate_of_a_bundle_stalls_its_api),
 	};
 
