@@ -282,10 +282,16 @@ void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *re
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
 {
 	struct json *alone = json_dup(c->arena, cluster_get(c, api));
+	struct json *spec = json_sub(c->arena, alone, "spec");
+	const struct ref tls = { KIND_SECRET, api.ns, json_get_str(spec, "tlsSecretName") };
 	struct plan *p;
 
 	/* A member behaves the same in a pod of its own, which needs no SharedGateway. */
-	json_remove(json_sub(c->arena, alone, "spec"), "sharedGateway");
+	json_remove(spec, "sharedGateway");
+	/* Private keys are seldom kept beside the manifests, so the gateway signs its own
+	 * certificate. With acmeHosts it does that anyway, and needs the name. */
+	if (tls.name && !cluster_get(c, tls) && !json_path(spec, "service", "acmeHosts", NULL))
+		json_remove(spec, "tlsSecretName");
 	cluster_apply(c, alone, api.ns);
 	p = cluster_plan_begin(c, api, api_needs);
 	api_preview(p->world, p, ret);

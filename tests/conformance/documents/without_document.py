@@ -147,7 +147,12 @@ def an_open_route_gives_health_to_the_application(world, _, fields):
         ]
         return folder_with(
             world,
-            api(backends=backends(free_port()), routes=routes, operations=[{"match": "*", "open": True}], **fields | further),
+            api(
+                backends=backends(free_port()),
+                routes=routes,
+                operations=[{"match": "*", "open": True}],
+                **fields | further,
+            ),
         )
 
     def check(manifests):
@@ -265,3 +270,10 @@ def the_test_of_a_build_passes_routes_that_take_each_others_calls(world, _):
         [gateway.binary, "--prove"], env=gateway.environment, capture_output=True, text=True, check=False
     )
     assert "proved: /health, 2 secured operations" in proof.stdout, proof
+
+
+@pytest.mark.story
+def a_laptop_signs_its_own_certificate_if_the_named_secret_is_missing(world, _):
+    manifest = api(backends=backends(world.backend.port), routes=[{"path": "/*", "open": True}], tlsSecretName="shop")
+    with served(world, folder_with(world, manifest)) as gateway:
+        assert head_of(gateway, "--http2", "/a")[0] == 200
