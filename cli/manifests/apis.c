@@ -32,6 +32,7 @@
 #define KEY_SEED "0000000000000000000000000000000000000000000000000000000000000000"
 
 enum {
+	MAX_DRAIN_S = 3600, /* the limit of spec.drainSeconds */
 	DEFAULT_TIMEOUT_S = 60,
 };
 
@@ -244,12 +245,16 @@ static void drain_check(struct api_checker *k)
 
 	pods.api = gateways_spec(&k->in, gateway);
 	drain_s = shutdown_of(&pods).drain_s;
-	if (timeout_ms > DEFAULT_TIMEOUT_S * 1000 && timeout_ms > (uint32_t)drain_s * 1000)
+	if (timeout_ms > DEFAULT_TIMEOUT_S * 1000 && timeout_ms > (uint32_t)drain_s * 1000 &&
+		drain_s < MAX_DRAIN_S)
 		vec_add(k->r.a, &k->r.diagnostics->notes,
 			arena_printf(k->r.a,
-				"note: %s: a timeout is %g seconds, but a rollout ends open calls after %d; to let them finish, raise spec.drainSeconds%s",
+				"note: %s: a timeout is %g seconds, but a rollout ends open calls after %d; to let them finish, raise spec.drainSeconds%s%s",
 				k->place.path, timeout_ms / 1000.0, drain_s,
 				gateway ? arena_printf(k->r.a, " of SharedGateway \"%s\"", gateway)
+					: "",
+				timeout_ms > MAX_DRAIN_S * 1000
+					? arena_printf(k->r.a, ", to at most %d", MAX_DRAIN_S)
 					: ""));
 }
 

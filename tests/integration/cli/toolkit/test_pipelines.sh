@@ -327,6 +327,8 @@ test_check_notes_a_timeout_that_outlasts_a_rollout() {
 	expect '' notes 'timeoutSeconds: 60'
 	expect '120 seconds, but a rollout ends open calls after 20; to let them finish, raise spec.drainSeconds' notes 'timeoutSeconds: 120'
 	expect '' notes 'timeoutSeconds: 120\n  drainSeconds: 120'
+	expect '' notes 'timeoutSeconds: 86400\n  drainSeconds: 3600'
+	notes 'timeoutSeconds: 86400' | grep 'raise spec.drainSeconds, to at most 3600'
 	notes 'timeoutSeconds: 120\n  sharedGateway: edge' | grep 'of SharedGateway "edge"'
 	echo '{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: edge}, spec: {drainSeconds: 120}}' >api/edge.yaml
 	toolkit check api --strict 2>"$TMP/notes"
