@@ -54,6 +54,20 @@ static const char *media_type(struct arena *a, const char *key)
 	return str_lower(a, arena_dupn(a, key, n));
 }
 
+/* Returns the parameters that can tell two bodies of one type apart, or NULL if there are none. */
+static const char *selecting_parameters(struct arena *a, const char *key)
+{
+	struct span rest = media_parameters(span_of(key)), name, value;
+	struct str s;
+
+	str_init(&s, a, CONTRACT_MAX_TEXT);
+	while (media_parameter_next(&rest, &name, &value) == MEDIA_PARAMETER_FOUND)
+		if (!span_is_nocase(name, "charset") && !span_is_nocase(name, "boundary"))
+			str_addf(
+				&s, ";%.*s=\"%.*s\"", (int)name.n, name.at, (int)value.n, value.at);
+	return s.len > 0 && !s.overflow ? str_lower(a, s.ptr) : NULL;
+}
+
 static bool may_be_json(const char *type)
 {
 	return media_format_of(span_of(type)) == MEDIA_JSON || str_ends(type, "/*");
@@ -79,16 +93,18 @@ static bool schema_restricts_text(struct reader *r, const struct json *schema)
 	return restricts && !schema_is_file(r, s);
 }
 
-/* A type may come again, with other parameters or from a joined operation. NULL: it is refused. */
+/* A type may come again, with another charset or from a joined operation. NULL: it is refused. */
 static struct media *add_media(struct bodies *b, struct reader *r, struct body *to, struct place p,
 	const char *key, struct place schema)
 {
 	const char *type = media_type(b->a, span_of(key).at);
+	const char *parameters = selecting_parameters(b->a, key);
 	struct media *m = NULL;
 	bool is_read;
 
 	vec_foreach (struct media *, other, &to->types)
-		if (str_eq(other->contract.type, type))
+		if (str_eq(other->contract.type, type) &&
+			str_eq(other->contract.parameters, parameters))
 			m = other;
 	if (!body_type_ok(type) || strlen(type) > CONTRACT_MAX_TEXT) {
 		reader_refuse(r, "InvalidDocument", p,
@@ -103,7 +119,9 @@ static struct media *add_media(struct bodies *b, struct reader *r, struct body *
 	}
 	if (!m) {
 		m = arena_alloc(b->a, sizeof(*m));
-		m->contract = (struct contract_media){ .type = type, .schema = SIZE_MAX };
+		m->contract = (struct contract_media){
+			.type = type, .parameters = parameters, .schema = SIZE_MAX
+		};
 		json_foreach (v, to->json_types)
 			m->contract.is_json |=
 				str_eq(json_str(v), type) &&
@@ -149,8 +167,37 @@ static int by_type(const void *x, const void *y)
 {
 	const struct media *const *a = x;
 	const struct media *const *b = y;
+	const int order = strcmp((*a)->contract.type, (*b)->contract.type);
+	const char *first = (*a)->contract.parameters, *second = (*b)->contract.parameters;
 
-	return strcmp((*a)->contract.type, (*b)->contract.type);
+	return order != 0 ? order : strcmp(first ? first : "", second ? second : "");
+}
+
+/* Makes the type of `m` acceptable without parameters, because clients often omit them. Unless the
+ * body declares that, such a call may satisfy any of the type's schemas. */
+static void plain_type_add(struct arena *a, struct body *body, struct media *m)
+{
+	struct media plain = *m;
+	size_t n = 0;
+
+	plain.contract.parameters = NULL;
+	plain.places = (struct vec){ 0 };
+	plain.unchecked.at = NULL;
+	vec_foreach (const struct media *, other, &body->types) {
+		if (!str_eq(other->contract.type, m->contract.type))
+			continue;
+		if (!other->contract.parameters)
+			return;
+		vec_foreach (struct place *, schema, &other->places)
+			vec_add(a, &plain.places, schema);
+		plain.is_free |= other->is_free;
+		n++;
+	}
+	if (n == 1)
+		m->contract.parameters = NULL;
+	else if (body->types.n < BODY_MAX_TYPES)
+		vec_add(a, &body->types,
+			memcpy(arena_alloc(a, sizeof(plain)), &plain, sizeof(plain)));
 }
 
 /* True if any type has a schema. */
@@ -158,6 +205,8 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 {
 	bool has_schema = false;
 
+	for (size_t i = 0; i < body->types.n; i++)
+		plain_type_add(b->a, body, body->types.at[i]);
 	if (body->types.n > 1)
 		qsort(body->types.at, body->types.n, sizeof(void *), by_type);
 	vec_foreach (struct media *, m, &body->types) {

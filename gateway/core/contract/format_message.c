@@ -50,6 +50,7 @@ static const struct form encoding_form = { encoding_rows, sizeof(OF), NULL };
 static const struct row media_rows[] = {
 	{ "type", ROW_TEXT, ONE(type), REQUIRED,
 		VALID(body_type_ok, "a media type in lower case, without parameters") },
+	{ "parameters", ROW_TEXT, ONE(parameters) },
 	{ "schema", ROW_INDEX, ONE(schema), INDEX(schemas, n_schemas, "schema") },
 	{ "json", ROW_FLAG, ONE(is_json) },
 	{ "encodings", ROW_OBJECT, LIST(encodings, n_encodings, MEDIA_MAX_ENCODINGS),

@@ -65,21 +65,39 @@ bool response_finish(struct loader *l, void *object)
 
 /* ---- types ---- */
 
+/* Returns the most specific of the body's types that fits the header, and among equals the one with
+ * the most parameters. Returns NULL if none fits, or if the backend could choose another. */
+static const struct contract_media *media_select(const struct contract_body *b, struct span header)
+{
+	const struct span essence = media_essence(header);
+	const struct contract_media *best = NULL;
+	int best_fit = 1, best_n = MEDIA_FIT_NONE;
+
+	for (const struct contract_media *m = b->types; m < b->types + b->n_types; m++) {
+		const int fit = media_fit(span_of(m->type), essence);
+
+		if (fit < best_fit)
+			continue;
+		const int n = m->parameters ? media_parameters_fit(m->parameters, header) : 0;
+
+		if (n == MEDIA_FIT_UNCLEAR)
+			return NULL;
+		if (n != MEDIA_FIT_NONE && (fit > best_fit || n > best_n)) {
+			best = m;
+			best_fit = fit;
+			best_n = n;
+		}
+	}
+	return best;
+}
+
 static struct body_check check_of_type(
 	const struct contract *c, const struct contract_body *b, struct span type)
 {
-	const struct span essence = media_essence(type);
-	struct body_check check = { .type = type, .format = media_format_of(essence) };
-	int best = 0;
+	struct body_check check = { .type = type,
+		.format = media_format_of(media_essence(type)),
+		.media = media_select(b, type) };
 
-	for (size_t i = 0; i < b->n_types; i++) {
-		const int fit = media_fit(span_of(b->types[i].type), essence);
-
-		if (fit > best) {
-			best = fit;
-			check.media = &b->types[i];
-		}
-	}
 	if (check.media && check.media->is_json)
 		check.format = MEDIA_JSON;
 	if (check.media && check.media->schema != SIZE_MAX && check.format != MEDIA_OTHER)
@@ -174,7 +192,8 @@ static bool type_refuse(struct arena *a, const struct core_request *r, struct ve
 	str_init(&s, a, MAX_TYPES_TEXT);
 	str_add(&s, is_repeated ? "must be sent once" : "must be ");
 	for (size_t i = 0; !is_repeated && i < b->n_types; i++)
-		str_addf(&s, "%s%s", i > 0 ? " or " : "", b->types[i].type);
+		str_addf(&s, "%s%s%s", i > 0 ? " or " : "", b->types[i].type,
+			b->types[i].parameters ? b->types[i].parameters : "");
 	if (b->n_types > 0)
 		violation = (struct violation){ "header Content-Type", "content", s.ptr };
 	result = body_result_of(a, request_level(v), REFUSAL_BODY_INVALID, violation);

@@ -32,7 +32,7 @@ int media_fit(struct span range, struct span essence)
 	const struct span tail = span_from(range, head.n + 1);
 
 	if (head.n == range.n)
-		return essence.n == range.n && span_ends_nocase(essence, range) ? 4 : 0;
+		return span_eq_nocase(essence, range) ? 4 : 0;
 	if (span_is(range, "*/*"))
 		return 1;
 	if (essence.n <= head.n + tail.n || strncasecmp(essence.at, head.at, head.n) != 0 ||
@@ -67,35 +67,62 @@ static bool value_take(struct span *rest, struct span *ret)
 	return true;
 }
 
-enum media_parameter media_parameter_find(struct span header, const char *name, struct span *ret)
+struct span media_parameters(struct span header)
 {
-	struct span rest = span_trim(span_from(header, span_before(header, ';').n + 1));
-	enum media_parameter found = MEDIA_PARAMETER_ABSENT;
+	return span_from(header, span_before(header, ';').n);
+}
 
-	for (; rest.n > 0; rest = span_trim(rest)) {
-		const struct span key = span_before(rest, '=');
-		struct span value;
+enum media_parameter media_parameter_next(struct span *rest, struct span *name, struct span *value)
+{
+	for (*rest = span_trim(*rest); span_starts_nocase(*rest, ";");)
+		*rest = span_trim(span_from(*rest, 1));
+	if (rest->n == 0)
+		return MEDIA_PARAMETER_ABSENT;
+	*name = span_before(*rest, '=');
+	if (name->n == rest->n || !span_is_printable(*name) || span_before(*name, ';').n < name->n)
+		return MEDIA_PARAMETER_MALFORMED;
+	*rest = span_from(*rest, name->n + 1);
+	return value_take(rest, value) ? MEDIA_PARAMETER_FOUND : MEDIA_PARAMETER_MALFORMED;
+}
 
-		if (rest.at[0] == ';') {
-			rest = span_from(rest, 1);
-			continue;
-		}
-		if (key.n == rest.n || !span_is_printable(key) || span_before(key, ';').n < key.n)
-			return MEDIA_PARAMETER_MALFORMED;
-		rest = span_from(rest, key.n + 1);
-		if (!value_take(&rest, &value))
-			return MEDIA_PARAMETER_MALFORMED;
+static enum media_parameter parameter_find(struct span header, struct span name, struct span *ret)
+{
+	struct span rest = media_parameters(header), key, value;
+	enum media_parameter found = MEDIA_PARAMETER_ABSENT, next;
+
+	while ((next = media_parameter_next(&rest, &key, &value)) == MEDIA_PARAMETER_FOUND) {
 		/* RFC 2231 also allows the spellings name* and name*0. */
-		if (!span_is_nocase(span_before(key, '*'), name))
+		if (!span_eq_nocase(span_before(key, '*'), name))
 			continue;
 		*ret = value;
 		/* Backends disagree about a repeated parameter, those spellings and backslashes. */
-		found = found == MEDIA_PARAMETER_ABSENT && key.n == strlen(name) &&
+		found = found == MEDIA_PARAMETER_ABSENT && key.n == name.n &&
 					span_before(value, '\\').n == value.n
 				? MEDIA_PARAMETER_FOUND
 				: MEDIA_PARAMETER_AMBIGUOUS;
 	}
-	return found;
+	return next == MEDIA_PARAMETER_MALFORMED ? next : found;
+}
+
+enum media_parameter media_parameter_find(struct span header, const char *name, struct span *ret)
+{
+	return parameter_find(header, span_of(name), ret);
+}
+
+int media_parameters_fit(const char *declared, struct span header)
+{
+	struct span rest = span_of(declared), name, wanted, value;
+	int n = 0;
+
+	for (; media_parameter_next(&rest, &name, &wanted) == MEDIA_PARAMETER_FOUND; n++) {
+		const enum media_parameter found = parameter_find(header, name, &value);
+
+		if (found == MEDIA_PARAMETER_AMBIGUOUS || found == MEDIA_PARAMETER_MALFORMED)
+			return MEDIA_FIT_UNCLEAR;
+		if (found == MEDIA_PARAMETER_ABSENT || !span_eq_nocase(value, wanted))
+			return MEDIA_FIT_NONE;
+	}
+	return n;
 }
 
 bool media_charset_is_ascii(struct span type)

@@ -23,8 +23,10 @@ struct contract_encoding {
 
 struct contract_media {
 	const char *type; /* lower case, without parameters; may be a range */
-	size_t schema;	  /* an index into contract.schemas, or SIZE_MAX if it is not validated */
-	bool is_json;	  /* parse the body as JSON, whatever its type is */
+	/* Such as ";version=2", if the body declares its type several times. Otherwise NULL. */
+	const char *parameters;
+	size_t schema; /* an index into contract.schemas, or SIZE_MAX if it is not validated */
+	bool is_json;  /* parse the body as JSON, whatever its type is */
 	struct contract_encoding *encodings;
 	size_t n_encodings;
 };
@@ -50,6 +52,21 @@ enum media_parameter {
 	MEDIA_PARAMETER_AMBIGUOUS, /* repeated, in the form of RFC 2231, or with a backslash */
 	MEDIA_PARAMETER_MALFORMED, /* the list of parameters cannot be parsed */
 };
+
+/* Returns the parameters of a header, beginning with the first ";". */
+struct span media_parameters(struct span header);
+
+/* Consumes the next of these parameters. *value has no quotes. */
+enum media_parameter media_parameter_next(struct span *rest, struct span *name, struct span *value);
+
+enum {
+	MEDIA_FIT_NONE = -1,
+	MEDIA_FIT_UNCLEAR = -2, /* backends could read the header in different ways */
+};
+
+/* Returns the number of declared parameters if the header has them all, and otherwise one of the
+ * values above. */
+int media_parameters_fit(const char *declared, struct span header);
 
 /* Finds a parameter in a Content-Type or Content-Disposition. *ret is its value without quotes. */
 enum media_parameter media_parameter_find(struct span header, const char *name, struct span *ret);
