@@ -62,6 +62,8 @@ static void choose_endpoints(
 
 	if (!root->has_backends && !backends_are_given(m, op))
 		op->production = endpoint_of_operation(m, op);
+	if (!op->production && !op->route && !backends_are_given(m, op))
+		endpoint_check_relative_server(r, op);
 	if (!op->production)
 		op->production = root->production;
 	op->sandbox = endpoint_of_extension(r, m, op->place, KEY_SANDBOX, owner);

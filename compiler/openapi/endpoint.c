@@ -451,15 +451,47 @@ static const char *backend_of_servers(struct reader *r, struct place servers)
 	return backend;
 }
 
+/* Returns the URL of the document's own `servers` that is its backend, or NULL. */
+static const char *root_backend(const struct reader *r)
+{
+	const struct place root = { .path = "", .at = r->root };
+	struct reader quiet = *r; /* its faults are reported for the root */
+
+	quiet.diagnostics = &(struct toolkit_diagnostics){ 0 };
+	return json_get(r->root, "x-wso2-production-endpoints")
+		       ? NULL
+		       : backend_of_servers(&quiet, place_get(&quiet, root, "servers"));
+}
+
+/* Resolves the relative server of a path or operation against the document's backend. Returns NULL
+ * if there is none, or if the result is that backend. */
+static const char *relative_server_resolve(struct reader *r, const char *url)
+{
+	const char *base = root_backend(r);
+
+	if (!base)
+		return NULL;
+	const char *authority = strstr(base, "://") + 3;
+	const char *resolved =
+		str_starts(url, "//")
+			? arena_printf(r->a, "%.*s%s", (int)(authority - base), base, url + 2)
+			: arena_printf(r->a, "%.*s%s",
+				  (int)(authority + strcspn(authority, "/") - base), base,
+				  endpoint_url_path(r->a, url));
+
+	return str_eq(resolved, base) ? NULL : resolved;
+}
+
 static struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner)
 {
 	struct place servers = place_get(r, p, r->swagger2 ? "host" : "servers");
-	const char *url = endpoint_server_url(r, p);
+	const char *first = endpoint_server_url(r, p);
+	const char *url = !r->swagger2 && first ? backend_of_servers(r, servers) : first;
 	struct model_endpoint *e;
 
-	if (!r->swagger2 && url)
-		url = backend_of_servers(r, servers);
+	if (first && !url && p.at != r->root)
+		url = relative_server_resolve(r, first);
 	if (!url || !strstr(url, "://"))
 		return NULL;
 	e = endpoint_of_text(r, m, servers, url);
@@ -489,6 +521,27 @@ struct model_endpoint *endpoint_of_operation(struct model *m, const struct model
 	if (!e && json_get(op->item.at, "servers"))
 		e = endpoint_of_servers(r, m, op->item, owner);
 	return e;
+}
+
+void endpoint_check_relative_server(struct reader *r, const struct model_operation *op)
+{
+	const struct place p = json_get(op->place.at, "servers") ? op->place : op->item;
+	struct reader quiet = *r; /* other faults of an unused server do not count */
+
+	quiet.diagnostics = &(struct toolkit_diagnostics){ 0 };
+	const char *url = endpoint_server_url(&quiet, p);
+
+	if (!url || absolute_urls(&quiet, place_get(r, p, "servers")).n > 0)
+		return;
+	const char *root_url =
+		endpoint_server_url(&quiet, (struct place){ .path = "", .at = r->root });
+
+	if (!str_eq(endpoint_url_path(r->a, url),
+		    endpoint_url_path(r->a, root_url ? root_url : "/")))
+		reader_warn(r, "UrlsIgnored", place_get(r, p, "servers"),
+			"\"%.100s\" is not used, because the backend does not come from the document's servers; "
+			"give the operation a backend with that path, in a rule such as {match: \"%s %.200s\", backends: [{url: URL}]}",
+			url, method_name(op->method), op->template);
 }
 
 static bool targets_are_among(const struct model_endpoint *some, const struct model_endpoint *all)

@@ -39,6 +39,10 @@ void endpoint_read_named(struct reader *r, struct model *m, struct place root);
 /* Reports passwords in the URLs of `servers`, including unused ones. */
 void endpoint_check_servers(struct reader *r, struct place p);
 
+/* Warns if an operation that inherits its backend has a relative server with another path than the
+ * document's, which therefore has no effect. */
+void endpoint_check_relative_server(struct reader *r, const struct model_operation *op);
+
 /* Returns the URL of servers[0] with its variables filled in, or that of the root in Swagger 2.
  * Returns NULL if there is none, or after reporting an invalid one. */
 const char *endpoint_server_url(struct reader *r, struct place p);
