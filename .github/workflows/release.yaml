@@ -14,8 +14,15 @@ jobs:
     uses: ./.github/workflows/make.yaml
     with:
       targets: '["test FULL=integration", "test FULL=upgrade", "test FULL=helm", "test FULL=images", "test FULL=arm64"]'
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: hack/vulnerabilities.sh
   release:
-    needs: [test, quickstart, packages]
+    needs: [test, quickstart, packages, vulnerabilities]
     permissions:
       contents: write
       packages: write
