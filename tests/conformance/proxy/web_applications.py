@@ -8,6 +8,7 @@ import dataclasses
 import html
 import json
 import os
+import random
 import re
 import signal
 import subprocess
@@ -24,6 +25,7 @@ from support.web_manifests import PAGE, PREFIX, web_manifest
 from support.world import HERE, PATIENCE, free_port, is_listening, running, wait
 
 TOOLS = HERE.parent.parent / "build/tools/web-applications"
+MOTO = TOOLS.parent / "moto/bin"
 SOURCES = HERE / "frameworks/web"
 PLACES = [("{name} at the root", ""), ("{name} below a prefix", PREFIX)]
 CALLER, FORGED = "127.0.0.2", "192.0.2.66"
@@ -292,6 +294,36 @@ def web_applications_jupyter_signs_in_saves_a_file_and_runs_code(world, _, prefi
                 "content": {"code": "print('result', 6 * 7)", "silent": False},
             }
             browser.converse(f"/api/kernels/{kernel}/channels", json.dumps(request), "result 42")
+
+
+@pytest.mark.story
+def web_applications_git_pushes_and_clones_small_and_large_packs(world, _):
+    def git(*arguments):
+        settings = ["http.sslVerify=false", "user.name=test", "user.email=test@example.com"]
+        command = ["git", "-C", folder, *(f for setting in settings for f in ("-c", setting)), *arguments]
+        subprocess.run(command, env={"PATH": os.environ["PATH"]}, timeout=START_SECONDS, check=True)
+
+    port, folder = free_port(), Path(tempfile.mkdtemp(dir=world.folder))
+    git("init", "--quiet", "--initial-branch=main")
+    with application(world, port, "python", SOURCES / "git_server.py", str(port)), browsers(world, "", port) as each:
+        for browser in each:
+            for size in 1000, 3_000_000, 12_000_000:  # git sends more than 1 MiB without a length
+                name = uuid.uuid4().hex
+                (folder / name).write_bytes(content := random.Random(name).randbytes(size))
+                git("add", name)
+                git("commit", "--quiet", "--message", name)
+                git("push", "--quiet", browser.root + "/wiki.git", "main")
+            git("clone", "--quiet", browser.root + "/wiki.git", name + ".clone")
+            assert (folder / f"{name}.clone" / name).read_bytes() == content
+
+
+@pytest.mark.story(variants=[("{name} over http", 0), ("{name} over https", 1)])
+def web_applications_an_s3_client_stores_and_fetches_objects(world, _, i):
+    port = free_port()
+    server = MOTO / "moto_server", "-H", "127.0.0.1", "-p", str(port)
+    with application(world, port, *server, INITIAL_NO_AUTH_ACTION_COUNT="3"), browsers(world, "", port) as each:
+        command = [MOTO / "python", "-BWignore", SOURCES / "s3_client.py", each[i].root]
+        subprocess.run(command, env={"AWS_EC2_METADATA_DISABLED": "true"}, timeout=START_SECONDS, check=True)
 
 
 @pytest.mark.story
