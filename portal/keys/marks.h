@@ -26,7 +26,7 @@ struct txn;
 
 enum mark_type {
 	MARK_REVOKED, /* see portal/token/revocation/family.h */
-	/* The id of a password grant. The value is the serial of the last refresh token that was
+	/* The id of a grant (grant.h). The value is the serial of the last refresh token that was
 	 * used, or MARK_ENDED. A mark with the id "user:<owner>" instead ends all grants of that
 	 * user that expire up to the time in its value. */
 	MARK_GRANT,

@@ -100,7 +100,8 @@ static char *decrypt(struct arena *a, const unsigned char key[SHA256_BYTES], cha
 	return ok ? (char *)text : NULL;
 }
 
-const struct json *seal_open(struct txn *t, enum seal_use use, const char *text)
+const struct json *seal_open_stamped(
+	struct txn *t, enum seal_use use, const char *text, struct seal_stamp *ret)
 {
 	const struct keyring *k = keyring_get(t);
 	unsigned char key[SHA256_BYTES];
@@ -116,10 +117,21 @@ const struct json *seal_open(struct txn *t, enum seal_use use, const char *text)
 		return NULL;
 	text_key(t, k, use, sealed, key);
 	content = decrypt(t->arena, key, sealed, n);
+	if (!content)
+		return NULL;
+	ret->id = base64url_encode(t->arena, sealed, SALT_BYTES);
 	/* The plaintext is "<expiry> <JSON>", and strtoll advances to the JSON. */
-	if (!content || strtoll(content, &content, 10) <= t->now_s)
+	ret->expires_s = strtoll(content, &content, 10);
+	if (ret->expires_s <= t->now_s)
 		return NULL;
 	return json_parse(t->arena, content, strlen(content), &ignored);
+}
+
+const struct json *seal_open(struct txn *t, enum seal_use use, const char *text)
+{
+	struct seal_stamp ignored;
+
+	return seal_open_stamped(t, use, text, &ignored);
 }
 
 char *seal_mac(struct txn *t, const char *purpose, const char *text)

@@ -1,7 +1,7 @@
 /* Encrypts and authenticates texts with the installation's master secret (keyring.h). Any replica
  * can open what another has sealed, so nothing has to be stored.
  *
- * All three functions return NULL if keyring_get does, and the handler must then return.
+ * All functions return NULL if keyring_get does, and the handler must then return.
  */
 #ifndef PORTAL_KEYS_SEAL_H
 #define PORTAL_KEYS_SEAL_H
@@ -33,6 +33,16 @@ char *seal_text(struct txn *t, enum seal_use use, const struct json *content, in
 /* Returns the content of a sealed text, or NULL if it is forged, expired or meant for another
  * use. */
 const struct json *seal_open(struct txn *t, enum seal_use use, const char *text);
+
+/* Identifies a sealed text, however its base64 is spelt. */
+struct seal_stamp {
+	const char *id;
+	int64_t expires_s;
+};
+
+/* Works like seal_open, and also fills *ret if it succeeds. */
+const struct json *seal_open_stamped(
+	struct txn *t, enum seal_use use, const char *text, struct seal_stamp *ret);
 
 /* Returns the text's HMAC-SHA-256 in base64url. Each purpose has its own key, and must be
  * unique. */

@@ -7,6 +7,8 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
+#include "portal/keys/grant.h"
+#include "portal/keys/marks.h"
 #include "portal/keys/rest.h"
 #include "portal/keys/seal.h"
 #include "portal/people/binding.h"
@@ -49,9 +51,30 @@ bool session_begin_local(struct txn *t)
 		t, json_format(t->arena, "{'user':%s,'password':%s}", local.name, mac));
 }
 
+/* Returns the content of the request's cookie, or NULL if it has none that is valid. A user's
+ * sessions count as the grants of a separate owner, so that a script that starts too many grants
+ * does not end them. */
+static const struct json *cookie_open(struct txn *t, const struct json **ret_grant)
+{
+	const char *cookie = web_cookie(t->arena, t->request, SESSION_COOKIE);
+	struct seal_stamp stamp = { 0 };
+	const struct json *session =
+		cookie ? seal_open_stamped(t, SEAL_SESSION, cookie, &stamp) : NULL;
+	const char *user = json_get_str(session, "user");
+
+	if (!user)
+		return NULL;
+	*ret_grant = json_format(t->arena, "{'user':%s,'grant':%s,'end':%l}",
+		arena_printf(t->arena, "sessions:%s", user), stamp.id, stamp.expires_s);
+	return session;
+}
+
 void session_end(struct txn *t)
 {
-	cookie_set(t, SESSION_COOKIE, "", 0);
+	const struct json *grant = NULL;
+
+	if (!cookie_open(t, &grant) || grant_set_mark(t, grant, MARK_ENDED))
+		cookie_set(t, SESSION_COOKIE, "", 0);
 }
 
 bool session_read(struct txn *t, const struct json *session, struct caller *ret)
@@ -70,9 +93,11 @@ bool session_read(struct txn *t, const struct json *session, struct caller *ret)
 
 const struct json *session_get(struct txn *t)
 {
-	const char *cookie = web_cookie(t->arena, t->request, SESSION_COOKIE);
+	const struct json *grant = NULL;
+	const struct json *session = cookie_open(t, &grant);
+	int64_t mark = 0;
 
-	return cookie ? seal_open(t, SEAL_SESSION, cookie) : NULL;
+	return session && grant_get_mark(t, grant, &mark) && mark != MARK_ENDED ? session : NULL;
 }
 
 /* ---- requests ---- */

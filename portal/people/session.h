@@ -1,5 +1,5 @@
-/* A session is a sealed text (keys/seal.h) in a cookie, so every replica can verify it and
- * nothing is stored.
+/* A session is a sealed text (keys/seal.h) in a cookie, so every replica can verify it. Only a
+ * sign-out is stored (keys/grant.h).
  *
  * The session of the local (built-in) user ends when the password changes. An OpenID user's session
  * ends when the issuer changes, or when the user name is no longer bound to that account
@@ -29,6 +29,7 @@ bool session_begin_local(struct txn *t) MUST_CHECK;
 /* Sets the cookie of an OpenID user. Returns false if the handler must return (see txn.h). */
 bool session_begin(struct txn *t, const struct json *person) MUST_CHECK;
 
+/* Ends the request's session on all replicas, and deletes its cookie. */
 void session_end(struct txn *t);
 
 /* Returns the content of the caller's session: a person (person.h), or {user, password} for the

@@ -96,6 +96,30 @@ static void cookie_is_for_this_host_and_its_pages(void **state)
 		"; Path=/; Max-Age=28800; Secure; HttpOnly; SameSite=Lax"));
 }
 
+static int status_with(struct scene *s, const char *path, const char *cookie)
+{
+	forget_headers(s);
+	header(s, "Cookie", cookie);
+	return ask(s, "GET", path).status;
+}
+
+static void sign_out_ends_one_session_however_its_cookie_is_spelt(void **state)
+{
+	struct scene *s = *state;
+	const char *other = sign_in(s, "10.3.0.9");
+	char *cookie = arena_dup(s->a, sign_in(s, "10.3.0.9"));
+	char *last = cookie + strlen(cookie) - 1;
+
+	assert_int_equal(status_with(s, "/auth/logout", cookie), 200);
+	s->memory.now_ms += (SESSION_LIFE_S - 1) * 1000LL;
+	assert_int_equal(status_with(s, "/auth/me", cookie), 401);
+	assert_int_equal(status_with(s, "/auth/me", arena_printf(s->a, "%s=", cookie)), 401);
+	/* The last digit of base64 may have bits that no byte uses. */
+	for (*last = '-'; *last <= 'z'; ++*last)
+		assert_int_equal(status_with(s, "/auth/me", cookie), 401);
+	assert_int_equal(status_with(s, "/auth/me", other), 200);
+}
+
 static void session_ends_in_time_and_with_the_password(void **state)
 {
 	struct scene *s = *state;
@@ -235,6 +259,9 @@ int main(void)
 			cookie_is_for_this_host_and_its_pages, scene_begin, scene_end),
 		cmocka_unit_test_setup_teardown(
 			session_ends_in_time_and_with_the_password, scene_begin, scene_end),
+		cmocka_unit_test_setup_teardown(
+			sign_out_ends_one_session_however_its_cookie_is_spelt, scene_begin,
+			scene_end),
 		cmocka_unit_test_setup_teardown(
 			request_of_another_site_never_acts_for_a_person, scene_begin, scene_end),
 		cmocka_unit_test_setup_teardown(rest_token_says_who_asks, scene_begin, scene_end),
