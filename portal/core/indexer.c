@@ -274,12 +274,21 @@ void indexer_put(struct indexer *x, const struct json *object)
 	arena_reset(x->scratch);
 }
 
+static void item_remove(struct indexer *x, struct item *it)
+{
+	if (x->options.removed) {
+		indexer_put(x->options.removed, parse(x->scratch, it));
+		arena_reset(x->scratch);
+	}
+	discard(x, it);
+}
+
 void indexer_remove(struct indexer *x, const char *ns, const char *name)
 {
 	struct item *it = find(x, ns, name);
 
 	if (it)
-		discard(x, it);
+		item_remove(x, it);
 }
 
 void indexer_list_begins(struct indexer *x)
@@ -296,7 +305,7 @@ void indexer_list_ends(struct indexer *x)
 	HASH_ITER(hh, x->items, it, next)
 	{
 		if (it->list_number != x->list_number)
-			discard(x, it);
+			item_remove(x, it);
 	}
 }
 

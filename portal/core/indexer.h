@@ -29,6 +29,9 @@ struct indexer_options {
 
 	/* A field of spec that is too large to be cached, or NULL. */
 	const char *leave_out;
+
+	/* Another indexer, which receives each object that is removed from this one, or NULL. */
+	struct indexer *removed;
 };
 
 struct indexer *indexer_new(struct indexer_options options);

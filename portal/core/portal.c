@@ -24,8 +24,10 @@ static const char *settings_group(const struct json *config_map)
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url)
 {
 	*p = (struct portal){ .ns = ns, .system_ns = system_ns, .url = url };
-	p->applications = indexer_new(
-		(struct indexer_options){ .group = application_owner, .tags = application_tags });
+	p->deleted_applications = indexer_new((struct indexer_options){ .group = NULL });
+	p->applications = indexer_new((struct indexer_options){ .group = application_owner,
+		.tags = application_tags,
+		.removed = p->deleted_applications });
 	p->portal_apis = indexer_new((struct indexer_options){ .leave_out = "document" });
 	p->apis = indexer_new((struct indexer_options){ .group = NULL });
 	p->settings = indexer_new((struct indexer_options){ .group = settings_group });
@@ -39,6 +41,7 @@ void portal_fini(struct portal *p)
 	arena_free(p->arena);
 	catalog_free(p->catalog);
 	indexer_free(p->applications);
+	indexer_free(p->deleted_applications);
 	indexer_free(p->portal_apis);
 	indexer_free(p->apis);
 	indexer_free(p->settings);

@@ -1,6 +1,6 @@
 /* The state of a portal replica: the objects that it watches, and the data derived from them.
  *
- * Everything here can be read again from the API server: a replica keeps nothing of its own.
+ * Everything here except deleted_applications can be read again from the API server.
  */
 #ifndef PORTAL_CORE_PORTAL_H
 #define PORTAL_CORE_PORTAL_H
@@ -38,6 +38,8 @@ struct portal {
 	struct indexer *apis;	      /* API of all namespaces, for readiness and addresses */
 	struct indexer *settings;     /* ConfigMaps of its namespace with label part-of */
 	struct indexer *secrets;      /* Secrets of its namespace with label part-of */
+	/* The applications that have left the cache, until deletions_finish has examined them. */
+	struct indexer *deleted_applications;
 	struct catalog *catalog;
 	bool is_loading;    /* the watches have not delivered their first lists yet */
 	struct turn *turns; /* see turns.h */

@@ -22,6 +22,7 @@
 #include "portal/core/route.h"
 #include "portal/identity/task.h"
 #include "portal/people/people.h"
+#include "portal/rest/application/deletion.h"
 #include "portal/server/dispatcher.h"
 #include "portal/server/events.h"
 #include "portal/server/fetch.h"
@@ -284,6 +285,13 @@ static uint64_t synced_scopes_revision(void *arg)
 	return s->scopes.revision;
 }
 
+static uint64_t deletions_revision(void *arg)
+{
+	const struct serving *s = arg;
+
+	return s->portal.is_loading ? 0 : 1 + indexer_changes(s->portal.deleted_applications);
+}
+
 static uint64_t loaded_revision(void *arg)
 {
 	const struct serving *s = arg;
@@ -317,6 +325,7 @@ static void set_tasks(struct serving *s)
 		{ "spared API keys", MINUTE_S, spared_keys_maintain, NULL, s,
 			synced_apis_revision },
 		{ "lost scopes", MINUTE_S, lost_scopes_revoke, NULL, s, synced_scopes_revision },
+		{ "deleted applications", HOUR_S, deletions_finish, NULL, s, deletions_revision },
 		{ "API statuses", MINUTE_S, statuses_publish, NULL, s, synced_catalog_revision },
 		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials, s,
 			NULL },

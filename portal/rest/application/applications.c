@@ -6,7 +6,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
@@ -16,6 +15,7 @@
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/blocked_owners.h"
+#include "portal/rest/application/deletion.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/page.h"
@@ -233,15 +233,9 @@ void rest_application_delete(struct txn *t)
 {
 	struct application app;
 
-	if (!application_load_owned(t, t->params[1], &app) || !application_revoke(t, &app) ||
-		!blocked_owners_add(t, &app) || !owner_remember(t, app.id, app.owner))
+	if (!application_load_owned(t, t->params[1], &app) || !deletion_record(t, &app))
 		return;
 	delete_one(t, &app);
-	vec_foreach (const struct subscription *, s, &app.subscriptions)
-		txn_log(t, "subscription.deleted",
-			arena_printf(t->arena, "%s/%s", app.owner, app.name),
-			catalog_gateway(t->portal->catalog, s->api));
-	application_queue_event(t, &app, "application.deleted");
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 }
 

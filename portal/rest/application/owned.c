@@ -23,7 +23,6 @@
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
 #include "portal/token/longkey.h"
-#include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
 #include "portal/token/spared.h"
@@ -110,11 +109,6 @@ bool application_revoke_credentials(struct txn *t, struct application *app)
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].n_secrets = 0;
 	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
-}
-
-bool application_revoke(struct txn *t, struct application *app)
-{
-	return application_revoke_credentials(t, app) && denylist_add_application(t, app);
 }
 
 bool subscription_has_credentials(const struct subscription *s)

@@ -43,10 +43,8 @@ void application_write(struct txn *t, const struct application *app);
 /* Queues the event "application.created", "application.transferred" or "application.deleted". */
 void application_queue_event(struct txn *t, const struct application *app, const char *what);
 
-/* Revokes all client secrets, access tokens and API keys. The second function is for an application
- * that is being deleted. */
+/* Revokes all client secrets, access tokens and API keys. */
 bool application_revoke_credentials(struct txn *t, struct application *app) MUST_CHECK;
-bool application_revoke(struct txn *t, struct application *app) MUST_CHECK;
 
 /* Returns whether the subscription is active for some keys, or its block has kept them. */
 bool subscription_has_credentials(const struct subscription *s);

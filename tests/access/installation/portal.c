@@ -6,6 +6,7 @@
 #include "portal/core/route.h"
 #include "portal/identity/task.h"
 #include "portal/people/people.h"
+#include "portal/rest/application/deletion.h"
 #include "portal/server/routes.h"
 #include "portal/server/tasks.h"
 #include "portal/token/revocation/lost_scopes.h"
@@ -76,6 +77,8 @@ void portal_catch_up(struct installation *in)
 			task_run(in, identity_maintain);
 		if (c->ref.kind == KIND_PORTAL_API || c->ref.kind == KIND_API)
 			task_run(in, spared_keys_maintain);
+		if (c->ref.kind == KIND_PORTAL_APPLICATION && !c->after)
+			task_run(in, deletions_finish);
 	}
 	if (in->changes.n > 0)
 		task_run(in, lost_scopes_revoke);
