@@ -202,7 +202,7 @@ static struct build reconcile_api(struct plan *p, struct inputs *in)
 
 	stage_record(p, is_programmed(p) && move_has_switched(p, in) ? stage.revision : NULL);
 	aspects_finish(p, in, rolled_out);
-	summary_record(p, in, build.contract, rolled_out);
+	summary_record(p, build.contract, rolled_out);
 	list_in_portal(p, in, &build, &image);
 	plan_check(p, move_check(p, in));
 	plan_readiness(p);

@@ -265,7 +265,6 @@ struct toolkit_scan {
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
 	struct toolkit_names scopes;	   /* of all operations, including hidden ones */
-	struct toolkit_names rule_scopes;  /* those that the setting `scopes` requires */
 	bool forwards_token;		   /* forwardToken applies to any document */
 	size_t n_with_cost;		   /* documents to which the setting `cost` applies */
 	uint32_t longest_timeout_ms;	   /* of all operations; 0 if none sets a timeout */

@@ -111,19 +111,11 @@ static const char *rollback_end(const struct inputs *in)
 
 const char *history_warnings(const struct inputs *in)
 {
-	const char *guards = NULL, *scopes = NULL;
-
-	if (in->rollback.unchecked_operations)
-		guards = arena_printf(in->arena,
-			"the history has no record of this image's rules, so check the guards of the operations that it brings back: %s",
-			in->rollback.unchecked_operations);
-	if (in->rollback.freed_scopes)
-		scopes = arena_printf(in->arena,
-			"until you set spec.portal.scopeGroups for them, every subscriber can get the scopes that this image brings back: %s",
-			in->rollback.freed_scopes);
-	if (guards && scopes)
-		return arena_printf(in->arena, "%s; %s", guards, scopes);
-	return guards ? guards : scopes;
+	if (!in->rollback.unchecked_operations)
+		return NULL;
+	return arena_printf(in->arena,
+		"the history has no record of this image's rules, so check the guards of the operations that it brings back: %s",
+		in->rollback.unchecked_operations);
 }
 
 struct check history_check(const struct inputs *in)

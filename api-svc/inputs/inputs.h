@@ -64,7 +64,6 @@ struct rollback {
 	const struct json *entry;	  /* of status.history; NULL if there is no rollback */
 	const struct json *newest_scopes; /* see rollback_newest_scopes */
 	const char *unchecked_operations; /* see rollback_guards_check */
-	const char *freed_scopes;	  /* those that come back unrestricted, or NULL */
 };
 
 /* A SharedGateway uses this struct, too. It has no documents, and only the fields for pods. */

@@ -3,7 +3,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "compiler/diff/restored.h"
 #include "compiler/diff/rollback.h"
-#include "compiler/setting/scope_groups.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -120,10 +119,6 @@ const struct json *rollback_newest_scopes(
 	newest.fields = json_dup(scratch, in->api.settings);
 	toolkit_scan(scratch, &newest, &scan);
 	for (size_t i = 0; i < scan.scopes.n; i++)
-		json_set_bool(a, scopes, scan.scopes.at[i], false);
-	for (size_t i = 0; i < newest.n_documents; i++)
-		json_foreach (bound, scope_groups_of(scratch, newest.documents[i].root))
-			if (json_get(scopes, json_key(bound)))
-				json_set_bool(a, scopes, json_key(bound), true);
+		json_set_bool(a, scopes, scan.scopes.at[i], true);
 	return scopes;
 }

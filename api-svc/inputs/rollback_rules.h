@@ -31,7 +31,7 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct toolkit_inputs *target, struct toolkit_scan *scan);
 
-/* Returns {"<scope>": <whether a document restricts it>} for the scopes that the newest image's
+/* Returns {"<scope>": true} for the scopes that the newest image's
  * operations require. It is empty without a rollback, or if those documents are lost. */
 const struct json *rollback_newest_scopes(
 	struct arena *a, const struct inputs *in, const struct toolkit_inputs *target);

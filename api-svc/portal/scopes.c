@@ -1,23 +1,15 @@
 #include "api-svc/portal/scopes.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/scope_names.h"
 #include "compiler/setting/scope_groups.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/groups.h"
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-
-enum {
-	MAX_LISTED = 20, /* scopes that a message names */
-};
-
-/* ---- spec.portal.scopeGroups ---- */
 
 /* An optional rule may wait for the release that adds its operation. */
 static bool scope_is_known(const struct inputs *in, const char *scope)
@@ -67,23 +59,6 @@ static void scopes_validate(struct inputs *in)
 			json_text(in->arena, bound));
 }
 
-static void listed_add(struct arena *a, struct json *set, const char *scope)
-{
-	if (!json_get(set, scope))
-		json_set_bool(a, set, json_len(set) < MAX_LISTED ? scope : "...", true);
-}
-
-/* Returns the scopes of listed_add as one text, or NULL if there are none. */
-static const char *listed_text(struct arena *a, const struct json *set)
-{
-	const char *text = NULL;
-
-	json_foreach (scope, set)
-		text = arena_printf(
-			a, "%s%s%.100s", text ? text : "", text ? ", " : "", json_key(scope));
-	return text;
-}
-
 /* The field cannot name a scope that the newest image lacks, so the history has its groups. */
 static void rollback_groups_restore(struct inputs *in)
 {
@@ -101,35 +76,11 @@ static void rollback_groups_restore(struct inputs *in)
 	in->api.portal.scope_groups = all;
 }
 
-/* Lists the scopes that every subscriber can get after the rollback, but could not get before. */
-static const char *freed_scopes_list(const struct inputs *in)
-{
-	struct arena *a = in->arena;
-	struct json *restricted = json_dup(a, in->api.portal.scope_groups);
-	struct json *freed = json_object(a);
-
-	for (size_t i = 0; i < in->n_documents; i++)
-		json_foreach (bound, scope_groups_of(a, in->documents[i].root))
-			json_set_bool(a, restricted, json_key(bound), true);
-	for (size_t i = 0; i < in->scan.scopes.n; i++) {
-		const char *scope = in->scan.scopes.at[i];
-
-		/* The newest image either lacks the scope, or restricts it in a document. */
-		if (!json_get(restricted, scope) &&
-			json_get_bool(in->rollback.newest_scopes, scope, true))
-			listed_add(a, freed, scope);
-	}
-	return listed_text(a, freed);
-}
-
 void scopes_read(struct inputs *in)
 {
 	scopes_validate(in);
-	if (!in->rollback.entry || !in->scanned)
-		return;
-	rollback_groups_restore(in);
-	if (portal_issuer_get(in))
-		in->rollback.freed_scopes = freed_scopes_list(in);
+	if (in->rollback.entry && in->scanned)
+		rollback_groups_restore(in);
 }
 
 void scopes_restrict(const struct inputs *in, struct json *spec)
@@ -169,64 +120,4 @@ struct json *scopes_groups(const struct inputs *in, const struct contract_api *a
 	json_foreach (groups, in->api.portal.scope_groups)
 		json_set(a, all, json_key(groups), json_dup(a, groups));
 	return all;
-}
-
-/* ---- scopes that stop no subscriber ---- */
-
-static bool security_accepts_portal(const struct toolkit_security *s, const char *issuer)
-{
-	for (size_t i = 0; i < s->n_issuers; i++)
-		if (str_eq(s->issuers[i].issuer, issuer))
-			return true;
-	return portal_has_url(issuer, s->endpoint);
-}
-
-struct json *scopes_portal_securities(const struct inputs *in)
-{
-	const char *issuer = portal_issuer_get(in);
-	struct json *names = json_array(in->arena);
-
-	for (size_t i = 0; issuer && i < in->n_securities; i++)
-		if (security_accepts_portal(&in->securities[i], issuer))
-			json_add_str(in->arena, names, in->securities[i].name);
-	return names;
-}
-
-bool operation_accepts_any(const struct contract *c, const struct contract_operation *op,
-	const struct json *securities)
-{
-	for (size_t i = 0; i < op->n_issuers; i++)
-		if (json_has_str(securities, c->issuers[op->issuers[i]].security))
-			return true;
-	for (size_t i = 0; i < op->n_schemes; i++)
-		if (json_has_str(securities, c->schemes[op->schemes[i]].security))
-			return true;
-	return false;
-}
-
-static void unrestricted_add(const struct inputs *in, const struct contract_operation *op,
-	const struct json *groups, struct json *set)
-{
-	for (size_t i = 0; i < op->n_scopes; i++)
-		if (toolkit_names_contain(&in->scan.rule_scopes, op->scopes[i]) &&
-			!json_get(groups, op->scopes[i]))
-			listed_add(in->arena, set, op->scopes[i]);
-}
-
-const char *scopes_unrestricted(
-	const struct inputs *in, const struct contract *c, const struct json *portal_securities)
-{
-	struct json *set = json_object(in->arena);
-
-	if (in->scan.rule_scopes.n == 0)
-		return NULL;
-	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++) {
-		const struct json *groups = scopes_groups(in, api);
-
-		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
-			for (size_t i = 0; i < p->n_operations; i++)
-				if (operation_accepts_any(c, &p->operations[i], portal_securities))
-					unrestricted_add(in, &p->operations[i], groups, set);
-	}
-	return listed_text(in->arena, set);
 }

@@ -1,6 +1,5 @@
 #include "api-svc/status/summary.h"
 
-#include "api-svc/portal/scopes.h"
 #include "api-svc/status/route_summary.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
@@ -61,7 +60,7 @@ static void operation_add(
 	limits_add(s, op->tier, &op->rate_limits);
 }
 
-static struct json *summary_of(struct arena *a, const struct inputs *in, const struct contract *c)
+static struct json *summary_of(struct arena *a, const struct contract *c)
 {
 	struct summary s = { a, json_object(a), json_object(a), json_object(a), 0 };
 	struct json *summary;
@@ -76,20 +75,19 @@ static struct json *summary_of(struct arena *a, const struct inputs *in, const s
 			for (size_t k = 0; k < api->paths[i].n_operations; k++)
 				operation_add(&s, api, &api->paths[i].operations[k]);
 	}
-	summary = json_prune(json_format(a,
-		"{'security':%s,'openOperations':%d,'validation':%s,'limits':%s,'unrestrictedScopes':%s}",
-		names_text(a, s.securities), s.n_open, names_text(a, s.modes),
-		names_text(a, s.limits), scopes_unrestricted(in, c, scopes_portal_securities(in))));
+	summary = json_prune(
+		json_format(a, "{'security':%s,'openOperations':%d,'validation':%s,'limits':%s}",
+			names_text(a, s.securities), s.n_open, names_text(a, s.modes),
+			names_text(a, s.limits)));
 	route_summary_add(a, c, summary);
 	return summary;
 }
 
-void summary_record(
-	struct plan *p, const struct inputs *in, const struct contract *c, bool rolled_out)
+void summary_record(struct plan *p, const struct contract *c, bool rolled_out)
 {
 	if (!rolled_out)
 		json_set(p->arena, p->status, "summary",
 			json_dup(p->arena, json_path(p->world->root, "status", "summary", NULL)));
 	else if (c)
-		json_set(p->arena, p->status, "summary", summary_of(p->arena, in, c));
+		json_set(p->arena, p->status, "summary", summary_of(p->arena, c));
 }

@@ -6,12 +6,10 @@
 #include <stdbool.h>
 
 struct contract;
-struct inputs;
 struct plan;
 
 /* Writes the summary of the compiled configuration `c`, or keeps the previous summary until the
  * rollout is complete. `c` is NULL if the image's contents are unknown. */
-void summary_record(
-	struct plan *p, const struct inputs *in, const struct contract *c, bool rolled_out);
+void summary_record(struct plan *p, const struct contract *c, bool rolled_out);
 
 #endif

@@ -12,7 +12,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/variables.h"
-#include "api-svc/portal/scopes.h"
 #include "api-svc/validate/member.h"
 #include "cli/manifests/configmaps.h"
 #include "cli/manifests/declared.h"
@@ -20,7 +19,6 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/setting.h"
 #include "gateway/core/http/members.h"
-#include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -172,17 +170,16 @@ static void backends_check(
 }
 
 /* Warns of guards that a kind of credentials cannot meet and of backends without their Secret,
- * notes the scopes that stop no subscriber, and refuses the features that a member cannot have.
+ * and refuses the features that a member cannot have.
  * Only a full compilation finds them. Its other diagnostics are dropped, because they may concern
  * the placeholders for missing objects. */
-static void contract_check(struct api_checker *k, const struct cluster *c, struct toolkit_inputs in,
-	struct toolkit_diagnostics *ret)
+static void contract_check(
+	struct api_checker *k, struct toolkit_inputs in, struct toolkit_diagnostics *ret)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct reader r = { .a = k->r.a, .diagnostics = ret };
 	struct toolkit_diagnostics found = { 0 };
 	const struct contract *contract;
-	const char *scopes;
 
 	declared_complete(&k->in, &in, json_array(k->in.arena));
 	contract = toolkit_compile(scratch, &in, &found);
@@ -192,9 +189,6 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 		member_validate_features(&k->in, contract);
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
 	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
-	scopes = scopes_unrestricted(&k->in, contract, declared_portal_securities(c, &k->in, &in));
-	if (scopes)
-		vec_add(r.a, &ret->notes, arena_printf(r.a, PORTAL_UNRESTRICTED_SCOPES, scopes));
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
 		if (!str_eq(d->code, "GuardCannotBeMet"))
 			continue;
@@ -218,7 +212,7 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 	else
 		toolkit_check_inputs(k->r.a, &in, &scan);
 	if (scan.diagnostics.errors == 0)
-		contract_check(k, c, in, &scan.diagnostics);
+		contract_check(k, in, &scan.diagnostics);
 	diagnostics_add(&k->r, &scan.diagnostics, true);
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		vec_add(k->r.a, &k->r.diagnostics->notes,

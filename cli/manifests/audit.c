@@ -12,6 +12,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/core.h"
+#include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -248,6 +249,31 @@ static void security_add(
 		json_add_str(a, to->notes, arena_printf(a, "Security %s has a deny list", name));
 }
 
+static bool operation_accepts_any(const struct contract *c, const struct contract_operation *op,
+	const struct json *securities)
+{
+	for (size_t i = 0; i < op->n_issuers; i++)
+		if (json_has_str(securities, c->issuers[op->issuers[i]].security))
+			return true;
+	for (size_t i = 0; i < op->n_schemes; i++)
+		if (json_has_str(securities, c->schemes[op->schemes[i]].security))
+			return true;
+	return false;
+}
+
+static const char *scope_holders_text(struct arena *a, const char *scope, const struct json *groups)
+{
+	const char *text = NULL;
+
+	if (json_has_str(groups, PORTAL_ALL_SUBSCRIBERS) ||
+		(!groups && str_eq(scope, PORTAL_DEFAULT_SCOPE)))
+		return "every subscriber";
+	json_foreach (group, groups)
+		text = arena_printf(a, "%s%s%s", text ? text : "", text ? " or " : "members of ",
+			json_str(group));
+	return text ? text : "the API's publishers and the groups in unlistedScopeGroups";
+}
+
 /* Notes to whom the portal grants each of the operation's scopes. */
 static void scopes_note(const struct audit *audit, const struct explained *x, struct json *notes)
 {
@@ -258,16 +284,11 @@ static void scopes_note(const struct audit *audit, const struct explained *x, st
 	if (op->n_scopes == 0 || !operation_accepts_any(x->contract, op, audit->portal_securities))
 		return;
 	groups = scopes_groups(audit->in, x->api);
-	for (size_t i = 0; i < op->n_scopes; i++) {
-		const char *who = NULL;
-
-		json_foreach (group, json_get(groups, op->scopes[i]))
-			who = arena_printf(a, "%s%s%s", who ? who : "",
-				who ? " or " : "members of ", json_str(group));
+	for (size_t i = 0; i < op->n_scopes; i++)
 		json_add_str(a, notes,
 			arena_printf(a, "the portal grants the scope %s to %s", op->scopes[i],
-				who ? who : "every subscriber"));
-	}
+				scope_holders_text(
+					a, op->scopes[i], json_get(groups, op->scopes[i]))));
 }
 
 static void route_note(struct arena *a, const struct explained *x, struct json *notes)

@@ -35,7 +35,6 @@ struct found {
 	struct vec tiers;
 	struct vec rate_limits;
 	struct vec scopes;
-	struct vec rule_scopes;
 };
 
 static void add(struct arena *a, struct vec *list, const char *name)
@@ -95,10 +94,8 @@ static void add_scopes(struct arena *a, const struct vec *operations, struct fou
 			vec_foreach (const char *, scope, op->scopes)
 				add(a, &f->scopes, scope);
 		if (op->required_scopes)
-			vec_foreach (const char *, scope, op->required_scopes) {
+			vec_foreach (const char *, scope, op->required_scopes)
 				add(a, &f->scopes, scope);
-				add(a, &f->rule_scopes, scope);
-			}
 	}
 }
 
@@ -214,7 +211,6 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	ret->tiers = names(a, &f.tiers);
 	ret->rate_limits = names(a, &f.rate_limits);
 	ret->scopes = names(a, &f.scopes);
-	ret->rule_scopes = names(a, &f.rule_scopes);
 	return models;
 }
 

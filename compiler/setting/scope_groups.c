@@ -13,7 +13,7 @@ static void binding_read(struct reader *r, struct place binding, struct json *al
 	const struct json *earlier = json_get(all, json_key(binding.at));
 	struct json *groups = groups_parse(r->a, binding.at);
 
-	/* WSO2 API Manager exports "" for a scope without a restriction. */
+	/* WSO2 API Manager exports "" for a scope without groups. */
 	if (json_is_str(binding.at) && !*json_str(binding.at))
 		return;
 	if (json_len(groups) == 0)

@@ -795,7 +795,8 @@ spec:
                     scopeGroups:
                       type: object
                       description: >-
-                        The groups to whose members the portal grants each scope. By default, every subscriber can get every scope.
+                        The groups to whose members the portal grants each scope, where "*" means every subscriber. By default, only the
+                        API's publishers get a scope.
                       maxProperties: 200
                       additionalProperties:
                         type: array
@@ -985,7 +986,6 @@ spec:
                     limits: {type: string, description: The rate limits of the API and of its operations.}
                     routes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The routes, each with its methods if it lists any."}
                     unvalidatedRoutes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The routes whose calls are not validated, although the API or a policy asks for validation."}
-                    unrestrictedScopes: {type: string, description: The scopes that rules require and that the portal grants to every subscriber.}
                 portal:
                   type: object
                   description: The settings that are in force in the portal, including the overrides of publishers.

@@ -55,8 +55,13 @@ bool portal_trust_read(struct arena *a, const struct json *config_map, struct po
  * Service or through the address in its issuer. Both arguments may be NULL. */
 bool portal_has_url(const char *issuer, const char *url);
 
-/* The note about status.summary.unrestrictedScopes, which is its argument. */
-#define PORTAL_UNRESTRICTED_SCOPES                                                                 \
-	"every subscriber can get these scopes from the portal: %s; to restrict them, set spec.portal.scopeGroups"
+/* The ConfigMap with the portal's OpenID provider and groups, in the portal's namespace. */
+#define PORTAL_PEOPLE_CONFIG_MAP "portal-people"
+
+/* Among the groups of a scope, this one means everybody with a subscription. */
+#define PORTAL_ALL_SUBSCRIBERS "*"
+
+/* Every subscriber gets this scope, unless an API lists groups for it. */
+#define PORTAL_DEFAULT_SCOPE "default"
 
 #endif

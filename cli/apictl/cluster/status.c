@@ -6,7 +6,6 @@
 #include "cli/apictl/cluster/freshness.h"
 #include "cli/apictl/cluster/portal_block.h"
 #include "cli/apictl/cluster/publish.h"
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -180,18 +179,6 @@ static void add_overrides(struct arena *a, struct table *t, const struct json *a
 		}
 }
 
-static void add_scopes(struct arena *a, struct table *t, const struct json *api)
-{
-	const char *scopes =
-		json_str(json_path(api, "status", "summary", "unrestrictedScopes", NULL));
-
-	if (!scopes)
-		return;
-	table_add(a, t, "note");
-	table_add(a, t, "");
-	table_add(a, t, arena_printf(a, PORTAL_UNRESTRICTED_SCOPES, scopes));
-}
-
 /* Adds a row with the routes that one member of status.summary lists, if there are any. */
 static void add_routes(struct arena *a, struct table *t, const struct json *api, const char *member,
 	const char *title)
@@ -352,7 +339,6 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	add_conditions(cli, &t, api);
 	add_backends(cli, &t, api);
 	add_overrides(cli->arena, &t, api);
-	add_scopes(cli->arena, &t, api);
 	add_portal(cli, &t, &blocked, is_portal_state_known ? NULL : &read_error);
 	table_print(&t, cli->out);
 	if (c)

@@ -1,10 +1,12 @@
 #include "cli/manifests/review/changes.h"
 
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/portal.h"
 #include "cli/manifests/review/proxying.h"
 
-void changes_of_installation(struct review *r UNUSED)
+void changes_of_installation(struct review *r)
 {
+	portal_review_default_role(r);
 }
 
 void changes_of_security(struct review *r UNUSED, const struct security *s UNUSED)
@@ -13,6 +15,7 @@ void changes_of_security(struct review *r UNUSED, const struct security *s UNUSE
 
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
+	portal_review_scopes(r, in);
 	if (contract)
 		proxying_review(r, in, contract);
 }

@@ -215,7 +215,7 @@ cell() {
 }
 
 csv_has_only_the_services_and_callers_that_count() {
-	local portal=https://wso2apim:32001/oauth2/token note='every subscriber can get these scopes from the portal: admin'
+	local portal=https://wso2apim:32001/oauth2/token
 	cat >"$TMP/audited.yaml" <<END
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay, rollbackTo: "",
  backends: [{url: "http://app"}], security: [jobs, portal], authorization: {url: "http://login/auth", protocol: forward},
@@ -229,14 +229,12 @@ csv_has_only_the_services_and_callers_that_count() {
  {name: member, claims: {team: hr}, keySha256: ["$(printf %064d 3)"]},
  {name: denied, scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 4)"]}]}}
 END
-	says "$note" echo "$("$apictl" check "$TMP/audited.yaml" "$TMP/api/orders.yaml" 2>&1)"
 	k create namespace audit
 	k create configmap orders -n audit --from-file "$TMP/api/orders.yaml"
 	k apply -n audit -f "$TMP/audited.yaml"
-	k patch api pay -n audit --subresource=status --type=merge -p 'status: {observedGeneration: 1, summary: {unrestrictedScopes: admin},
+	k patch api pay -n audit --subresource=status --type=merge -p 'status: {observedGeneration: 1,
   portal: {state: RETIRED, documents: [{basePath: /pay, state: RETIRED}]},
   conditions: [{type: Ready, status: "True", reason: Ready, observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z"}]}'
-	says "$note" echo "$("$apictl" status pay -n audit 2>&1)"
 	k get apis -n audit -o wide | grep ' RETIRED$'
 	expect RETIRED cell /debug state
 	expect '' cell /status notes
@@ -246,6 +244,8 @@ END
 	expect both cell /users/audit consumers
 	expect "not needed for $portal" cell /users/export subscription
 	expect "needed for $portal" cell /users/audit subscription
+	says "grants the scope admin to the API's publishers" cell /users/audit notes
+	k patch api pay -n audit --type=merge -p 'spec: {portal: {scopeGroups: {admin: ["*"]}}}'
 	says 'grants the scope admin to every subscriber' cell /users/audit notes
 	k patch api pay -n audit --type=merge -p 'spec: {portal: {scopeGroups: {admin: [hr, it]}}}'
 	says 'grants the scope admin to members of hr or it' cell /users/audit notes

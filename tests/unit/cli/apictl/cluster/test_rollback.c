@@ -301,7 +301,7 @@ static void the_end_removes_the_field_and_waits_for_the_current_documents(void *
 #define GUARDED_REFUND ORDERS ", /refunds: {post: {x-scope: refund}}"
 
 /* The history of an earlier release has no groups either. */
-static void a_rollback_names_the_scopes_that_it_brings_back_unrestricted(void **state UNUSED)
+static void a_rollback_keeps_the_groups_of_the_scopes_that_it_brings_back(void **state UNUSED)
 {
 	for (int has_groups = 0; has_groups < 2; has_groups++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
@@ -311,16 +311,11 @@ static void a_rollback_names_the_scopes_that_it_brings_back_unrestricted(void **
 		release(GUARDED_REFUND,
 			has_groups ? "{'portal':{'scopeGroups':{'refund':['finance']}}}" : "{}");
 		release(ORDERS, "{'portal':null}");
-		assert_true(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
-		assert_int_equal(strstr(output, "brings back: refund") == NULL, has_groups);
 		assert_true(roll_back());
-		assert_int_equal(strstr(output, "brings back: refund") == NULL, has_groups);
 		if (!has_groups) {
-			served_says(s, "RolledBack", "brings back: refund");
 			served_spec(s, "{'portal':{'scopeGroups':{'refund':['finance']}}}");
 			sharing_settle(s);
 		}
-		served_assert_lacks(s, served_status(s, "conditions"), "brings back");
 		served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "[\"finance\"]");
 
 		/* The groups that were set during a rollback also apply to the next one. */
@@ -613,7 +608,7 @@ int main(void)
 		cmocka_unit_test(a_release_that_adds_an_operation_and_its_rule_is_rolled_back),
 		cmocka_unit_test(a_refused_rollback_changes_nothing_however_often_it_runs),
 		cmocka_unit_test(no_rollback_takes_a_rule_of_access_from_some_of_its_operations),
-		cmocka_unit_test(a_rollback_names_the_scopes_that_it_brings_back_unrestricted),
+		cmocka_unit_test(a_rollback_keeps_the_groups_of_the_scopes_that_it_brings_back),
 		cmocka_unit_test(a_restored_operation_needs_each_of_its_guards),
 		cmocka_unit_test(each_field_of_the_table_of_guards_has_a_sample),
 		cmocka_unit_test(only_a_lost_guard_refuses_a_rollback),
