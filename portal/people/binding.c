@@ -65,6 +65,11 @@ struct vec binding_groups(struct arena *a, const struct binding *b, struct vec c
 	return json_texts(a, json_parse(a, b->groups, strlen(b->groups), &ignored));
 }
 
+bool binding_is_local(const struct binding *b)
+{
+	return b->user && !b->issuer;
+}
+
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject)
 {
 	return b->subject && str_eq(b->issuer, issuer) && str_eq(b->subject, subject);

@@ -51,6 +51,9 @@ struct vec bindings_of_publishers(struct txn *t);
  * stored with a token or key. */
 struct vec binding_groups(struct arena *a, const struct binding *b, struct vec copy);
 
+/* Returns whether the name is or was that of the built-in administrator. */
+bool binding_is_local(const struct binding *b);
+
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject);
 
 /* Queues a write of the binding. If another replica binds the name first, the handler runs again

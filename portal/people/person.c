@@ -42,7 +42,7 @@ static bool group_is_known(const struct txn *t, const struct provider *p, const 
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
 		list_has(p->subscribers, group) || list_has(p->customers, group) ||
-		provider_group_has_namespace(p, group))
+		list_has(p->unlisted_scope_groups, group) || provider_group_has_namespace(p, group))
 		return true;
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (api_names_group(e, group))
@@ -193,7 +193,7 @@ void person_recall_roles(struct txn *t, struct caller *c)
 	const struct binding binding = binding_watched(t, t->arena, c->user);
 	struct provider p;
 
-	if (binding.user && !binding.issuer) /* the local user */
+	if (binding_is_local(&binding))
 		c->role = ROLE_ADMIN;
 	else if (binding.groups && provider_get(t, &p) && p.issuer)
 		(void)roles_assign(t, &p, c);

@@ -79,9 +79,6 @@ bool provider_get(struct txn *t, struct provider *ret)
 	user_claim = settings_line(a, s, "userClaim");
 	groups_claim = settings_line(a, s, "groupsClaim");
 	default_role = settings_line(a, s, "defaultRole");
-	/* By default, everybody is a subscriber unless the settings list groups of subscribers. */
-	if (!default_role)
-		default_role = settings_line(a, s, "subscribers") ? "none" : "subscriber";
 	*ret = (struct provider){ .issuer = settings_line(a, s, "issuer"),
 		.client_id = settings_line(a, s, "clientId"),
 		.user_claim = user_claim ? user_claim : "preferred_username",
@@ -90,7 +87,8 @@ bool provider_get(struct txn *t, struct provider *ret)
 		.publishers = data_entry(a, s, "publishers", NULL),
 		.subscribers = data_entry(a, s, "subscribers", NULL),
 		.customers = data_entry(a, s, "customers", NULL),
-		.default_role = default_role,
+		.default_role = default_role ? default_role : "none",
+		.unlisted_scope_groups = data_entry(a, s, "unlistedScopeGroups", NULL),
 		.required_claims =
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
 		.namespace_grants =
@@ -136,7 +134,8 @@ static const char *misspelling_error(struct arena *a, const struct json *entries
 {
 	static const char *const names[] = { "clientId", "userClaim", "groupsClaim", "admins",
 		"publishers", "subscribers", "customers", "defaultRole", "requiredClaims",
-		"logoutUrl", "hosts", "ca.crt", "trustEmail", "namespacePublishers" };
+		"logoutUrl", "hosts", "ca.crt", "trustEmail", "namespacePublishers",
+		"unlistedScopeGroups" };
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
 		if (json_get(entries, names[i]))

@@ -5,10 +5,11 @@
 
 #include <stdbool.h>
 
+#include "lib/api/portal.h"
 #include "lib/base/attr.h"
 #include "portal/core/txn.h"
 
-#define PROVIDER_SETTINGS "portal-people"
+#define PROVIDER_SETTINGS PORTAL_PEOPLE_CONFIG_MAP
 
 #define PROVIDER_NO_LOGOUT "none"
 
@@ -34,7 +35,9 @@ struct provider {
 	const char *publishers;
 	const char *subscribers;
 	const char *customers;
-	const char *default_role;    /* for people in none of these groups; never NULL */
+	const char *default_role; /* for people in none of these groups; never NULL */
+	/* The groups that get the scopes for which an API lists none, one on each line, or NULL. */
+	const char *unlisted_scope_groups;
 	struct vec required_claims;  /* struct required_claim * */
 	struct vec namespace_grants; /* struct namespace_grant * */
 	const char *trust_email;     /* if "true", an address without email_verified gets mail */

@@ -2,14 +2,17 @@
 
 #include <string.h>
 
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/binding.h"
+#include "portal/people/provider.h"
 
 #define TENANT "carbon.super" /* WSO2's default tenant, to which all users belong */
 #define NO_GATEWAY "-"	      /* matches no "<namespace>/<API>" */
@@ -100,15 +103,6 @@ struct vec claims_owner_groups(struct txn *t, const struct application *app, enu
 	return binding_groups(t->arena, &b, app->keys[type].groups);
 }
 
-/* Returns whether one of the groups is in a scope's `roles`. An empty list allows all. */
-static bool has_required_group(const struct vec *groups, const struct json *roles)
-{
-	vec_foreach (const char *, group, groups)
-		if (json_has_str(roles, group))
-			return true;
-	return json_len(roles) == 0;
-}
-
 bool claims_scope_is_declared(const struct vec *apis, const char *name)
 {
 	vec_foreach (const struct subscribed *, s, apis)
@@ -118,20 +112,65 @@ bool claims_scope_is_declared(const struct vec *apis, const char *name)
 	return false;
 }
 
-bool claims_scope_is_denied(const struct vec *groups, const struct entry *e, const char *name)
+bool claims_scope_is_free(const struct json *scope)
+{
+	const struct json *listed = json_get(scope, "roles");
+
+	return json_first(listed) ? json_has_str(listed, PORTAL_ALL_SUBSCRIBERS)
+				  : str_eq(json_get_str(scope, "name"), PORTAL_DEFAULT_SCOPE);
+}
+
+/* Returns whether the owner gets the API's scopes that have no groups. A suspension is ignored,
+ * because the owner's tokens must work again when it ends. */
+static bool owner_gets_unlisted_scopes(
+	struct txn *t, const struct caller *owner, const struct entry *e)
+{
+	const struct binding binding = binding_watched(t, t->arena, owner->user);
+	struct caller with_roles = *owner;
+	struct provider p;
+
+	if (binding_is_local(&binding))
+		return true;
+	if (!provider_get(t, &p))
+		return false;
+	vec_foreach (const char *, group, &owner->groups)
+		if (list_has(p.unlisted_scope_groups, group))
+			return true;
+	with_roles.role = provider_role(&p, &owner->groups);
+	with_roles.namespaces = provider_namespaces(t->arena, &p, &owner->groups);
+	return caller_publishes(&with_roles, e->gateway) ||
+	       list_has(p.unlisted_scope_groups, PORTAL_ALL_SUBSCRIBERS);
+}
+
+static bool owner_gets_scope(
+	struct txn *t, const struct caller *owner, const struct entry *e, const struct json *scope)
+{
+	const struct json *listed = json_get(scope, "roles");
+
+	if (claims_scope_is_free(scope))
+		return true;
+	vec_foreach (const char *, group, &owner->groups)
+		if (json_has_str(listed, group))
+			return true;
+	return !json_first(listed) && owner_gets_unlisted_scopes(t, owner, e);
+}
+
+bool claims_scope_is_denied(
+	struct txn *t, const struct caller *owner, const struct entry *e, const char *name)
 {
 	json_foreach (scope, e->scopes)
 		if (str_eq(json_get_str(scope, "name"), name) &&
-			!has_required_group(groups, json_get(scope, "roles")))
+			!owner_gets_scope(t, owner, e, scope))
 			return true;
 	return false;
 }
 
 /* A token has one list of scopes for all its APIs, so each of them must allow a scope. */
-static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, const char *name)
+static bool scope_is_allowed(
+	struct txn *t, const struct caller *owner, const struct vec *apis, const char *name)
 {
 	vec_foreach (const struct subscribed *, s, apis)
-		if (claims_scope_is_denied(groups, s->api, name))
+		if (claims_scope_is_denied(t, owner, s->api, name))
 			return false;
 	return true;
 }
@@ -139,7 +178,8 @@ static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, c
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *apis, const char *scope)
 {
-	const struct vec groups = claims_owner_groups(t, app, type);
+	const struct caller owner = { .user = app->owner,
+		.groups = claims_owner_groups(t, app, type) };
 	char *rest = arena_dup(t->arena, scope ? scope : "");
 	struct str granted;
 	char *word;
@@ -148,10 +188,11 @@ const char *claims_scope(struct txn *t, const struct application *app, enum key_
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
 		if (*word && claims_scope_is_declared(apis, word) &&
-			scope_is_allowed(&groups, apis, word))
+			scope_is_allowed(t, &owner, apis, word))
 			str_addf(&granted, " %s", word);
-	if (str_eq(granted.ptr, APPLICATION_SCOPE) && scope_is_allowed(&groups, apis, "default"))
-		str_add(&granted, " default");
+	if (str_eq(granted.ptr, APPLICATION_SCOPE) &&
+		scope_is_allowed(t, &owner, apis, PORTAL_DEFAULT_SCOPE))
+		str_add(&granted, " " PORTAL_DEFAULT_SCOPE);
 	return granted.ptr;
 }
 

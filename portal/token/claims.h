@@ -8,6 +8,7 @@
 #include "lib/base/vec.h"
 #include "portal/core/application.h"
 
+struct caller;
 struct entry;
 struct json;
 struct txn;
@@ -32,11 +33,19 @@ struct vec claims_owner_groups(struct txn *t, const struct application *app, enu
 /* Returns whether one of the APIs (struct subscribed *) declares the scope. */
 bool claims_scope_is_declared(const struct vec *apis, const char *name);
 
-/* Returns whether the API restricts the scope to other groups than these. */
-bool claims_scope_is_denied(const struct vec *groups, const struct entry *e, const char *name);
+/* Returns whether an item of entry.scopes is for every subscriber, whatever the portal's settings
+ * are. */
+bool claims_scope_is_free(const struct json *scope);
+
+/* Returns whether the API declares the scope, and withholds it from an owner, of whom only the name
+ * and the groups are read. A scope without groups is for the API's publishers and for the setting
+ * unlistedScopeGroups. This function and the next may request a read of that setting (see txn.h).
+ */
+bool claims_scope_is_denied(
+	struct txn *t, const struct caller *owner, const struct entry *e, const char *name);
 
 /* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none
- * restricts it to groups that the owner is not in. Every token also gets "am_application_scope".
+ * denies it to the owner. Every token also gets "am_application_scope".
  * A token without another scope gets "default", unless an API restricts that name, too. */
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *apis, const char *scope);

@@ -50,13 +50,14 @@ bool grants_are_outdated(struct txn *t, const struct application *app, enum key_
 {
 	if (!app->keys[type].grants)
 		return false;
-	const struct vec groups = claims_owner_groups(t, app, type);
+	const struct caller owner = { .user = app->owner,
+		.groups = claims_owner_groups(t, app, type) };
 
 	json_foreach (scopes, app->keys[type].grants) {
 		const struct entry *e = catalog_by_id(t->portal->catalog, json_key(scopes));
 
 		json_foreach (scope, scopes)
-			if (e && claims_scope_is_denied(&groups, e, json_str(scope)))
+			if (e && claims_scope_is_denied(t, &owner, e, json_str(scope)))
 				return true;
 	}
 	return false;

@@ -19,7 +19,8 @@ struct txn;
 void grants_record(
 	struct txn *t, struct client_key *k, const struct vec *apis, const char *granted);
 
-/* Returns whether an API now restricts a recorded scope to groups that the owner is not in. */
+/* Returns whether an API now denies a recorded scope to the owner. May request a read (see txn.h).
+ */
 bool grants_are_outdated(struct txn *t, const struct application *app, enum key_type type);
 
 #endif

@@ -18,12 +18,16 @@ class Failure(Exception):
         self.kind = kind
 
 
+def group_name(group):
+    return "*" if group == "all" else group
+
+
 def openapi(document, base_path, binds_scope=True):
     """Returns a document whose operation /admin needs its scope, whose /me needs none, and whose /status is open."""
     responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
     flow = {"tokenUrl": "https://portal.example/token", "scopes": {document.scope: "administration"}}
-    if binds_scope and document.admins != "all":
-        flow["x-scopes-bindings"] = {document.scope: document.admins}
+    if binds_scope and document.admins != "unlisted":
+        flow["x-scopes-bindings"] = {document.scope: group_name(document.admins)}
     return json.dumps(
         {
             "openapi": "3.0.3",
@@ -73,19 +77,29 @@ class Cluster:
             "controller-config",
             data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"},
         )
+        self.apply_people()
+        self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
+
+    def apply_people(self, **settings):
         self.apply(
             "ConfigMap",
             PORTAL,
             "portal-people",
+            metadata={
+                "namespace": PORTAL,
+                "name": "portal-people",
+                "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"},
+            },
             data={
-                "issuer": installation.provider_url,
+                "issuer": self.installation.provider_url,
                 "clientId": "portal",
+                "defaultRole": "subscriber",
                 "publishers": "publishers",
                 "admins": "admins",
                 "namespacePublishers": "team=prod",
+                **settings,
             },
         )
-        self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
 
     def apply(self, kind, namespace, name, **fields):
         def write():
@@ -163,7 +177,7 @@ class Cluster:
             "plans": [{"name": plan} for plan in PLANS],
         }
         if manifest.scope_group:
-            portal["scopeGroups"] = {scope: [group] for scope, group in manifest.scope_groups.items()}
+            portal["scopeGroups"] = {scope: [group_name(group)] for scope, group in manifest.scope_groups.items()}
         self.apply(
             "API",
             namespace,

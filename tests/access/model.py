@@ -6,6 +6,8 @@ CLOCK_SKEW = 60
 PUBLISHER, ADMINISTRATOR = "pat", "ada"
 TEAM_PUBLISHER, TEAM_NAMESPACE = "sam", "prod"
 NOBODY = "nobody"  # an audience: the group that has no members
+EVERYBODY = "all"  # the group "*" of a scope
+UNLISTED = "unlisted"  # instead of a scope's group: neither the manifest nor the document lists the scope
 JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
 DEFAULTS = {"state": "PUBLISHED", "audience": "signedIn", "approval": False}
 
@@ -15,7 +17,7 @@ class Document:
     title: str
     version: str
     path: str
-    admins: str = "all"  # the group to which its scope is restricted
+    admins: str = EVERYBODY  # the group that gets its scope
     scope: str = "admin"  # that /admin needs. Tokens ask for no other scope than admin
 
     @property
@@ -56,8 +58,8 @@ class Image:
         groups = {scope: group for scope, group in self.scope_groups.items() if scope not in scopes}
         groups |= newest.scope_groups
         self.remember(groups)
-        unrestricted = [replace(d, admins="all") if self.manifest.scope_group else d for d in self.manifest.documents]
-        documents = tuple(replace(d, admins=groups.get(d.scope, d.admins)) for d in unrestricted)
+        as_built = [replace(d, admins=UNLISTED) if self.manifest.scope_group else d for d in self.manifest.documents]
+        documents = tuple(replace(d, admins=groups.get(d.scope, d.admins)) for d in as_built)
         return replace(newest, scope_group=None, documents=documents)
 
 
@@ -177,6 +179,7 @@ class Model:
         self.groups = {}  # as each person's record has them
         self.applications = {}  # by name
         self.suspended = set()  # owners
+        self.unlisted_scope_group = None  # the portal's setting
         self.denied = {}  # the application that each (namespace, Security) denies
 
     # ---- who may see an API ----
@@ -187,10 +190,12 @@ class Model:
             return True
         return person is not None and (audience == "signedIn" or audience in self.groups[person])
 
+    def is_in_publishing_group(self, person, entry):
+        groups = self.groups.get(person, ())
+        return "publishers" in groups or "admins" in groups or (entry.is_of_team and "team" in groups)
+
     def publishes(self, person, entry):
-        return person == PUBLISHER or (
-            entry.is_of_team and "team" in self.groups.get(person, ()) and person not in self.suspended
-        )
+        return self.is_in_publishing_group(person, entry) and person not in self.suspended
 
     def may_see(self, person, entry):
         if person in self.suspended:
@@ -213,11 +218,16 @@ class Model:
             and s.entry.state != "RETIRED"
         ]
 
+    def may_have_scope(self, owner, entry):
+        """A suspension changes nothing here, because the owner's tokens work again when it ends."""
+        groups = {EVERYBODY, *self.groups[owner]}
+        if entry.document.admins != UNLISTED:
+            return entry.document.admins in groups
+        return self.is_in_publishing_group(owner, entry) or self.unlisted_scope_group in groups
+
     def grants_admin(self, application, subscriptions):
-        restrictions = {
-            s.entry.document.admins for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"
-        }
-        return bool(restrictions) and restrictions <= {"all", *self.groups[application.owner]}
+        entries = [s.entry for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"]
+        return bool(entries) and all(self.may_have_scope(application.owner, entry) for entry in entries)
 
     def record_issued(self, credential):
         if credential.has_admin:
@@ -226,9 +236,8 @@ class Model:
     def revoke_lost_scopes(self):
         """An application loses its tokens when it may no longer have a scope that one of them got. Its API keys have no scopes."""
         for application in self.applications.values():
-            allowed = {"all", *self.groups[application.owner]}
             if any(
-                e.is_running and e.document.scope == "admin" and e.document.admins not in allowed
+                e.is_running and e.document.scope == "admin" and not self.may_have_scope(application.owner, e)
                 for e in application.admin_at
             ):
                 application.revoke_tokens()

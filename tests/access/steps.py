@@ -6,16 +6,16 @@ A step first checks that it is possible, and then changes both the product and t
 import hashlib
 from dataclasses import replace
 
-from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, Failure, audience_fields
+from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, Failure, audience_fields, group_name
 from history import DAY, PEOPLE, label
-from model import ADMINISTRATOR, NOBODY, PUBLISHER, TEAM_PUBLISHER, Document, Image, Manifest
+from model import ADMINISTRATOR, NOBODY, PUBLISHER, TEAM_PUBLISHER, UNLISTED, Document, Image, Manifest
 from portal import PUBLISHING, SITE, STORE
 
 APIS = ["staging/hr", "prod/hr", "prod/canteen"]
 TITLES = ["payroll", "payroll", "menu", "leave"]
 VERSIONS = ["v1", "v1", "v1", "v2", "v2", "v3"]
 PATHS = ["/a", "/a", "/b", "/c"]
-ADMINS = ["admins=all", "admins=all", "admins=hr", "admins=sales"]
+ADMINS = ["admins=all", "admins=all", "admins=unlisted", "admins=unlisted", "admins=hr", "admins=sales"]
 AUDIENCES = ["public", "signedIn", "signedIn", "hr", "sales"]
 APPROVALS = ["approval=no", "approval=no", "approval=yes"]
 KEEPS = ["keep=default", "keep=default", "keep=true", "keep=false"]
@@ -325,7 +325,7 @@ def declare_scope(h, api, admins):
     edit_manifest(
         h,
         api,
-        scope_group=None if group == "all" else group,
+        scope_group=None if group == UNLISTED else group,
         documents=tuple(replace(d, admins=group) for d in documents_of(h, api)),
     )
 
@@ -337,7 +337,7 @@ def rename_scope(h, api, scope, admins):
     edit_manifest(
         h,
         api,
-        scope_group=None if group == "all" else group,
+        scope_group=None if group == UNLISTED else group,
         documents=tuple(replace(d, scope=scope, admins=group) for d in documents_of(h, api)),
     )
 
@@ -558,13 +558,16 @@ def add_application(h, person):
     h.create_application(f"{person}2")
 
 
-@step(4, applications)
-def delete_application(h, name):
+@step(4, applications, ["by=owner", "by=kubectl"])
+def delete_application(h, name, by="by=owner"):
     """The first owner creates another application of the same name, and keeps trying the old credentials."""
     application = find_application(h, name)
     require(application.subscriptions and not {name, application.owner} & h.model.suspended)
     h.model.delete_application(application)
-    h.portal.ask(application.owner, "DELETE", f"{STORE}/applications/{h.ids[application]}")
+    if by == "by=kubectl":
+        h.installation.delete("PortalApplication", PORTAL, h.ids[application])
+    else:
+        h.portal.ask(application.owner, "DELETE", f"{STORE}/applications/{h.ids[application]}")
     h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
     h.create_application(name)
     h.model.applications[name].credentials = application.credentials[-2:]
@@ -715,6 +718,28 @@ def sign_in_elsewhere(h, person, groups):
     h.portal.cookies[person] = cookies
 
 
+@step(6, PEOPLE, ["team", "publishers", "admins"])
+def publish_briefly(h, person, group):
+    """The person's applications get new tokens while the person is in that group."""
+    groups = h.model.groups[person]
+    require(any(entry.document.admins == UNLISTED for entry in h.model.running()))
+    h.sign_in(person, [*groups, group])
+    h.compare("sign-in")
+    h.sign_in(person, groups)
+
+
+@step(2, PEOPLE)
+def sign_out(h, person):
+    """A copy of the session's cookie is refused, while the person's other session goes on."""
+    require(h.model.entries)
+    other = h.portal.cookies[person]
+    h.sign_in(person, h.model.groups[person])
+    h.portal.send(person, "GET", "/auth/logout")
+    h.portal.send(person, "GET", "/auth/me", expect=(401,))
+    h.portal.cookies[person] = other
+    h.portal.send(person, "GET", "/auth/me")
+
+
 def record_name(person):
     return f"portal-user-{hashlib.sha256(person.encode()).hexdigest()[:32]}"
 
@@ -745,6 +770,13 @@ def delete_record(h, person):
 
 
 # ---- the installation ----
+
+
+@step(4, ["all", "hr", "sales", "nobody"])
+def give_unlisted_scopes(h, group):
+    require(h.model.entries and group != h.model.unlisted_scope_group)
+    h.model.unlisted_scope_group = group
+    h.cluster.apply_people(unlistedScopeGroups=group_name(group))
 
 
 def forget_key(h, application):

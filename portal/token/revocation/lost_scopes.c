@@ -1,5 +1,6 @@
 #include "portal/token/revocation/lost_scopes.h"
 
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
@@ -7,6 +8,8 @@
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/people/provider.h"
+#include "portal/token/claims.h"
 #include "portal/token/grants.h"
 #include "portal/token/revocation/revoke.h"
 
@@ -16,6 +19,7 @@ enum {
 
 struct search {
 	struct txn *t;
+	bool are_unlisted_scopes_free;
 	struct vec applications; /* const char *: the ids of those that have lost a scope */
 };
 
@@ -63,7 +67,8 @@ static void holders_examine(struct search *search, const struct entry *e)
 	json_foreach (scope, e->scopes) {
 		const char *name = json_get_str(scope, "name");
 
-		if (!name || !json_first(json_get(scope, "roles")))
+		if (!name || claims_scope_is_free(scope) ||
+			(search->are_unlisted_scopes_free && !json_first(json_get(scope, "roles"))))
 			continue;
 		for (size_t i = 0; i < ARRAY_LEN(ids) && ids[i]; i++)
 			indexer_each_tagged(t->portal->applications,
@@ -75,7 +80,12 @@ static void holders_examine(struct search *search, const struct entry *e)
 void lost_scopes_revoke(struct txn *t)
 {
 	struct search search = { .t = t };
+	struct provider p;
 
+	/* The search works on copies of the transaction, which cannot request this read. */
+	if (!provider_get(t, &p))
+		return;
+	search.are_unlisted_scopes_free = list_has(p.unlisted_scope_groups, PORTAL_ALL_SUBSCRIBERS);
 	t->caller.user = "portal-svc"; /* for the log */
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (search.applications.n < MAX_APPLICATIONS)

@@ -50,11 +50,11 @@ END
 
 at_shop() {
 	k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret' --dry-run=client -o yaml | k apply -f -
-	connect "issuer=http://$keycloak/realms/shop" clientId=portal publishers=api-makers admins=portal-admin
+	connect "issuer=http://$keycloak/realms/shop" clientId=portal publishers=api-makers admins=portal-admin defaultRole=subscriber
 }
 at_bank() {
 	k delete secret portal-people -n wso2 --ignore-not-found
-	connect "issuer=http://$keycloak/realms/bank" clientId=apis groupsClaim=realm_access.roles publishers=api-makers admins=portal-admin
+	connect "issuer=http://$keycloak/realms/bank" clientId=apis groupsClaim=realm_access.roles publishers=api-makers admins=portal-admin defaultRole=subscriber
 }
 
 test_groups_of_one_realm_are_roles() {

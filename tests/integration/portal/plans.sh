@@ -37,7 +37,7 @@ document() {
 objects_create() {
 	k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
 	connect "issuer=https://127.0.0.1:$provider" clientId=portal "ca.crt=$(cat "$TMP/provider.crt")" publishers=api-makers \
-		namespacePublishers=team-shop=default
+		namespacePublishers=team-shop=default defaultRole=subscriber
 	k apply -f deploy/api-portal/portal.yaml -f deploy/team/roles.yaml
 	k create serviceaccount author
 	k create rolebinding author --role=apim-author --serviceaccount=default:author

@@ -21,7 +21,7 @@ start_portal one
 k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret' >"$TMP/secret.log"
 
 with_provider() {
-	connect "issuer=$provider" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" 'publishers=api-makers' 'admins=admins' "$@"
+	connect "issuer=$provider" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" 'publishers=api-makers' 'admins=admins' "${@:-subscribers=sales}"
 }
 administrator() { k get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d; }
 
@@ -44,6 +44,30 @@ test_people_sign_in_at_the_provider() {
 	same 'sign in, or send a token from /oauth2/token as "Authorization: Bearer"' "$(me ann | jq -r .description)"
 	# Whoever has this name would own what the portal's own user has made.
 	sign_in admin admin | grep 'is reserved for the portal'
+}
+
+test_person_in_no_listed_group_is_refused_by_default() {
+	with_provider customers=buyers
+	sign_in dan dan | grep 'it is in no group of customers, subscribers'
+	with_provider defaultRole=subscriber
+	expect '{"user":"dan","role":"subscriber","groups":[]}' sign_in dan dan
+}
+
+test_sign_out_ends_the_session_on_another_replica() {
+	local cookie token first=$portal second
+	with_provider
+	sign_in cat cat
+	token=$(personal_token cat)
+	cookie=$(awk '$6 ~ /apim-session/ { print $6 "=" $7 }' "$TMP/cat.jar")
+	start_portal two
+	second=$portal portal=$first
+	copy_gets() { same "$1" "$(curl -s --max-time "$PATIENCE" -o /dev/null -w '%{http_code}' -H "Cookie: $cookie" "$2/auth/me")"; }
+	eventually copy_gets 200 "$second"
+	sign_out cat
+	copy_gets 401 "$first"
+	eventually copy_gets 401 "$second"
+	kill "$portal_pid"
+	expect '{"user":"cat","role":"subscriber","groups":["sales"]}' program cat "$token"
 }
 
 test_personal_token_is_a_password_for_programs() {

@@ -6,6 +6,7 @@
 #include <glob.h>
 
 #include "gateway/core/auth/revoked.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -63,6 +64,15 @@ static const char *token_sign_again(struct replay *r, const char *value)
 	return signing_token(r->arena, &r->key, json_parse(r->arena, claims, n, &err));
 }
 
+/* Takes the upgrade step that keeps the role of people who are in no listed group. */
+static void default_role_keep(struct arena *a, struct json *settings)
+{
+	struct json *data = json_sub(a, settings, "data");
+
+	if (!json_get(data, "defaultRole") && !json_get(data, "subscribers"))
+		json_set_str(a, data, "defaultRole", "subscriber");
+}
+
 static void objects_load(struct replay *r)
 {
 	json_foreach (recorded, json_get(r->file, "objects")) {
@@ -71,6 +81,8 @@ static void objects_load(struct replay *r)
 
 		if (str_eq(ref.name, KEYRING_SECRET))
 			keyring_complete(r, object);
+		if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.name, PORTAL_PEOPLE_CONFIG_MAP))
+			default_role_keep(r->arena, object);
 		/* The store in memory counts its own versions. */
 		json_set_str(
 			r->arena, json_sub(r->arena, object, "metadata"), "resourceVersion", "0");

@@ -142,6 +142,7 @@ static inline int begin(void **state)
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},"
 		"'data':{'issuer':'" ISSUER "','clientId':'portal','publishers':'/api-makers\\n',"
+		"'defaultRole':'subscriber',"
 		"'admins':'/api-admins\\n','hosts':'other.example:32001\\n','ca.crt':'PEM'}}");
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2','name':'portal-people'},"

@@ -3,6 +3,8 @@
 #include "portal/people/personal.h"
 #include "tests/unit/portal/people/provider.h"
 
+#define SUBSCRIBERS "'defaultRole':'subscriber',"
+
 static const char *session_of(struct scene *s, const char *claims)
 {
 	const struct web_response r = sign_in_with(s, claims);
@@ -58,7 +60,9 @@ static void customer_is_given_by_a_group_or_as_the_default(void **state)
 		const char *entries;
 		enum role role;
 	} cases[] = {
-		{ "'customers':'other'", ROLE_SUBSCRIBER },
+		{ "'customers':'other'", ROLE_NONE },
+		{ "'publishers':'other'", ROLE_NONE },
+		{ "'defaultRole':'subscriber'", ROLE_SUBSCRIBER },
 		{ "'customers':'shops'", ROLE_CUSTOMER },
 		{ "'customers':'shops','subscribers':'other'", ROLE_CUSTOMER },
 		{ "'customers':'shops','subscribers':'shops'", ROLE_SUBSCRIBER },
@@ -132,7 +136,7 @@ static void only_a_verified_address_is_kept(void **state)
 		me(s, session_of(s, "{'email':'a@b.example,c@d.example','email_verified':true}")),
 		"email"));
 	assert_null(strstr(me(s, session_of(s, "{'email':'a@b.example'}")), "email"));
-	configure(s, "'trustEmail':'true'");
+	configure(s, SUBSCRIBERS "'trustEmail':'true'");
 	assert_non_null(strstr(me(s, session_of(s, "{'email':'a@b.example'}")), "email"));
 	assert_null(strstr(
 		me(s, session_of(s, "{'email':'a@b.example','email_verified':false}")), "email"));
@@ -230,7 +234,7 @@ static void email_is_a_name_only_if_it_is_verified(void **state)
 {
 	struct scene *s = *state;
 
-	configure(s, "'userClaim':'email'");
+	configure(s, SUBSCRIBERS "'userClaim':'email'");
 	provider.userinfo = "{'sub':'4711'}";
 	assert_int_equal(sign_in_with(s, "{'email':'a@b','email_verified':false}").status, 403);
 	assert_int_equal(sign_in_with(s, "{'email':'a@b'}").status, 403);
@@ -280,7 +284,8 @@ static void required_claim_limits_sign_in_sessions_and_tokens(void **state)
 	const char *member;
 
 	provider.userinfo = "{'sub':'4711'}";
-	configure(s, "'requiredClaims':'hd=a.example\\nhd = b.example\\nemail_verified=true\\n'");
+	configure(s, SUBSCRIBERS
+		"'requiredClaims':'hd=a.example\\nhd = b.example\\nemail_verified=true\\n'");
 	assert_false(is_signed_in(s, outsider));
 	assert_int_equal(role_of(s, token), ROLE_NONE);
 	assert_int_equal(sign_in_with(s, "{'email_verified':true}").status, 403);
@@ -289,7 +294,7 @@ static void required_claim_limits_sign_in_sessions_and_tokens(void **state)
 	member = session_of(s, "{'hd':'b.example','email_verified':true}");
 	assert_true(is_signed_in(s, member));
 	assert_int_equal(role_of(s, token), ROLE_SUBSCRIBER);
-	configure(s, "'requiredClaims':'hd=a.example'");
+	configure(s, SUBSCRIBERS "'requiredClaims':'hd=a.example'");
 	assert_false(is_signed_in(s, member));
 }
 
@@ -394,7 +399,7 @@ static void every_credential_has_the_role_of_the_record(void **state)
 	assert_role(s, cookie, ROLE_SUBSCRIBER);
 	(void)session_of(s, "{'groups':['/api-admins']}");
 	assert_role(s, cookie, ROLE_ADMIN);
-	configure(s, "'admins':'others'");
+	configure(s, SUBSCRIBERS "'admins':'others'");
 	assert_role(s, cookie, ROLE_SUBSCRIBER);
 	record_edit(s, "{'subject':'another'}");
 	assert_role(s, cookie, ROLE_NONE);

@@ -21,7 +21,7 @@ static int begin(void **state)
 	s->router = &router;
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},"
-		"'data':{'issuer':'" ISSUER "','publishers':'makers'}}");
+		"'data':{'issuer':'" ISSUER "','publishers':'makers','defaultRole':'subscriber'}}");
 	return 0;
 }
 

@@ -188,7 +188,8 @@ static void grant(struct txn *t)
 	struct caller ann = { .user = "ann", .role = ROLE_SUBSCRIBER };
 
 	vec_add(t->arena, &ann.groups, arena_dup(t->arena, "sales"));
-	txn_put_config_map(t, NULL, "portal-people", json_format(t->arena, "{'issuer':'i'}"));
+	txn_put_config_map(t, NULL, "portal-people",
+		json_format(t->arena, "{'issuer':'i','subscribers':'sales'}"));
 	binding_write(t, &(struct binding){ .user = "ann", .issuer = "i", .subject = "1" });
 	if (rest_grant(t, "client", &ann, "apim:subscribe", 60, &tokens))
 		t->response.status = 200;

@@ -82,10 +82,10 @@ static void scopes_that_need_a_group_are_named(void **state)
 	const char *app = create(s);
 
 	subscribe(s, app, "Shop",
-		",'scopes':[{'name':'read'},{'name':'refund','roles':['finance']}]");
+		",'scopes':[{'name':'read','roles':['*']},{'name':'refund','roles':['finance']},{'name':'admin'}]");
 	assert_string_equal(json_text(s->a, json_get(json_first(shown(s, app, "subscriptions")),
 						    "withheldScopes")),
-		"[\"refund\"]");
+		"[\"refund\",\"admin\"]");
 }
 
 int main(void)

@@ -217,11 +217,12 @@ static inline int scene_begin_shop(void **state)
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
 		"'name':'wso2apim-admin','labels':{'app.kubernetes.io/part-of':'apim.wso2.com'}},"
 		"'data':{'username':'YWRtaW4=','password':'c2VjcmV0'}}");
-	scene_put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
-		     "{'namespace':'shop','name':'online-store'},'spec':{'title':'Online-Store',"
-		     "'version':'v1.0.0','context':'/store/v1.0.0','provider':'admin',"
-		     "'state':'PUBLISHED','policies':['Unlimited'],'api':'online-store',"
-		     "'scopes':[{'name':'read'},{'name':'write','roles':['staff']}]}}");
+	scene_put(s,
+		"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
+		"{'namespace':'shop','name':'online-store'},'spec':{'title':'Online-Store',"
+		"'version':'v1.0.0','context':'/store/v1.0.0','provider':'admin',"
+		"'state':'PUBLISHED','policies':['Unlimited'],'api':'online-store',"
+		"'scopes':[{'name':'read','roles':['*']},{'name':'write','roles':['staff']}]}}");
 	s->entry = catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "shop", "online-store" });
 	scene_put(s, arena_printf(s->a,
 			     "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication',"

@@ -135,8 +135,9 @@ static void scope_of_one_api_does_not_lift_the_restriction_of_another(void **sta
 		.status = "UNBLOCKED" };
 	const char *only_menu = arena_printf(s->a, "&scope=write&resource=urn:uuid:%s", menu.api);
 
-	scene_put(s, "{'kind':'PortalAPI','metadata':{'namespace':'canteen','name':'menu'},"
-		     "'spec':{'context':'/menu','api':'menu','scopes':[{'name':'write'}]}}");
+	scene_put(s,
+		"{'kind':'PortalAPI','metadata':{'namespace':'canteen','name':'menu'},"
+		"'spec':{'context':'/menu','api':'menu','scopes':[{'name':'write','roles':['*']}]}}");
 	vec_add(s->a, &app.subscriptions, &menu);
 	scene_write(s, &app);
 	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=read write")), "scope"),
@@ -185,6 +186,48 @@ static void a_token_that_follows_a_lost_scope_outlives_the_earlier_ones(void **s
 	assert_int_equal(scene_run(s, lost_scopes_revoke).response.status, 204);
 	assert_false(token_is_active(s, earlier));
 	assert_true(token_is_active(s, later));
+}
+
+static void scopes_set(struct scene *s, const char *scopes)
+{
+	struct json *api =
+		json_dup(s->a, memory_get(&s->memory, KIND_PORTAL_API, "shop", "online-store"));
+
+	json_set(s->a, json_sub(s->a, api, "spec"), "scopes", json_format(s->a, scopes));
+	portal_cache_object(&s->portal, ref_of(api), api);
+}
+
+static void scope_without_groups_is_withheld_unless_it_is_the_default(void **state)
+{
+	struct scene *s = *state;
+
+	scopes_set(s, "[{'name':'admin'},{'name':'default'}]");
+	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=admin default")), "scope"),
+		"am_application_scope default");
+	scene_put(s,
+		arena_printf(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-user-%.32s'},'data':{'user':'ann'}}",
+			sha256_hex(s->a, "ann", strlen("ann"))));
+	/* A binding without an issuer is that of the built-in administrator. */
+	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=admin")), "scope"),
+		"am_application_scope admin");
+}
+
+/* The ConfigMap lacks the label, so no watch delivers it to a portal that has just started. */
+static void unlisted_scope_groups_is_read_before_anything_is_revoked(void **state)
+{
+	struct scene *s = *state;
+	const char *token = get_token(s, "&scope=read");
+
+	scopes_set(s, "[{'name':'read'}]");
+	memory_put(&s->memory,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},'data':{'unlistedScopeGroups':'*'}}");
+	assert_int_equal(scene_run(s, lost_scopes_revoke).response.status, 204);
+	assert_int_equal(scene_application(s).keys[KEY_PRODUCTION].revoked_before_s, 0);
+	assert_non_null(claims(s, token));
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "wso2", "portal-people");
+	assert_int_equal(scene_run(s, lost_scopes_revoke).response.status, 202);
+	assert_true(scene_application(s).keys[KEY_PRODUCTION].revoked_before_s > 0);
 }
 
 static void default_scope_can_be_restricted_like_any_other(void **state)
@@ -341,6 +384,8 @@ int main(void)
 		TEST(scope_needs_its_group),
 		TEST(only_the_first_token_with_a_scope_writes_the_application),
 		TEST(a_token_that_follows_a_lost_scope_outlives_the_earlier_ones),
+		TEST(scope_without_groups_is_withheld_unless_it_is_the_default),
+		TEST(unlisted_scope_groups_is_read_before_anything_is_revoked),
 		TEST(default_scope_can_be_restricted_like_any_other),
 		TEST(scope_of_one_api_does_not_lift_the_restriction_of_another),
 		TEST(blocked_subscription_is_not_in_the_token),

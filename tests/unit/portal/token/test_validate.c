@@ -161,7 +161,7 @@ static void an_operation_can_require_all_of_its_scopes(void **state)
 	struct scene *s = *state;
 
 	entry_edit(s,
-		"'scopes':[{'name':'read'},{'name':'list'}],'operations':["
+		"'scopes':[{'name':'read','roles':['*']},{'name':'list','roles':['*']}],'operations':["
 		"{'method':'GET','path':'/products','scopes':['read','list'],'allScopes':true}]");
 	assert_int_equal(ask_about(s, get_token(s, "read"), &get).token.refused, 900910);
 	assert_true(ask_about(s, get_token(s, "read list"), &get).is_active);
@@ -193,7 +193,7 @@ static void scopes_of_another_alternative_do_not_count(void **state)
 	struct scene *s = *state;
 
 	entry_edit(s,
-		"'scopes':[{'name':'read'},{'name':'list'}],'operations':["
+		"'scopes':[{'name':'read','roles':['*']},{'name':'list','roles':['*']}],'operations':["
 		"{'method':'GET','path':'/products','scopes':['read','list'],'soapScopes':[['list']]}]");
 	assert_int_equal(ask_about(s, get_token(s, "read"), &get).token.refused, 900910);
 	assert_true(ask_about(s, get_token(s, "list"), &get).is_active);
