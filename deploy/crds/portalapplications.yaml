@@ -39,6 +39,8 @@ spec:
               properties:
                 name: {type: string, description: The name that its owner gave it.}
                 owner: {type: string, description: "A user, or group:NAME for all members of a group of the identity provider."}
+                formerOwner: {type: string, description: "The owner before the last transfer, to whom earlier calls are billed."}
+                ownerChanged: {type: integer, format: int64, description: "When the owner last changed, in Unix time."}
                 contact: {type: string, description: An email address for the publishers of its APIs.}
                 number: {type: integer, format: int64, description: A number that is unique in the installation. Gateways use it as the key of rate-limit counters.}
                 policy: {type: string, description: Tier of the application.}

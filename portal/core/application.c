@@ -183,6 +183,8 @@ void application_decode(struct arena *a, const struct json *object, struct appli
 
 	*ret = (struct application){ .id = ref_of(object).name,
 		.owner = text_or(spec, "owner", ""),
+		.former_owner = json_get_str(spec, "formerOwner"),
+		.owner_changed_s = json_get_int(spec, "ownerChanged", 0),
 		.contact = json_get_str(spec, "contact"),
 		.name = text_or(spec, "name", ""),
 		.number = json_get_int(spec, "number", 0),
@@ -313,6 +315,10 @@ struct json *application_json(struct arena *a, const struct application *app, co
 		"'attributes':%j,'keys':%j,'apiKeys':%j,'subscriptions':%j}}",
 		ns, app->id, app->owner, app->contact, app->name, app->number, app->policy,
 		app->description, app->token_type, app->attributes, keys, long_keys, subscriptions);
+	if (app->former_owner) {
+		json_set_str(a, json_sub(a, object, "spec"), "formerOwner", app->former_owner);
+		json_set_int(a, json_sub(a, object, "spec"), "ownerChanged", app->owner_changed_s);
+	}
 	return json_prune(object);
 }
 

@@ -129,7 +129,9 @@ struct subscription {
 
 struct application {
 	const char *id;
-	const char *owner;   /* see owner.h */
+	const char *owner;	  /* see owner.h */
+	const char *former_owner; /* the owner before owner_changed_s, or NULL */
+	int64_t owner_changed_s;
 	const char *contact; /* an email address, or NULL */
 	const char *name;
 	int64_t number;	    /* unique in the installation: gateways count limits by it */

@@ -93,6 +93,16 @@ static const char *plan_of_line(const struct usage_line *l, const struct subscri
 	return s->former_policy && l->time_s < s->policy_changed_s ? s->former_policy : s->policy;
 }
 
+/* Returns the owner at the time of the line's calls, or NULL if the application is unknown. */
+static const char *owner_of_line(struct arena *a, const struct portal *p,
+	const struct usage_line *l, const char *id, const struct application *app)
+{
+	if (app->former_owner && l->time_s < app->owner_changed_s)
+		return app->former_owner;
+	/* A deleted application decodes with an empty owner, so use its last known owner. */
+	return *app->owner ? app->owner : owner_remembered(a, p, id);
+}
+
 /* Sets the line's application, owner, plan and key from its keyId. applicationId would be
  * ambiguous, because other issuers use the same numbers. A keyId begins in one of two ways:
  *
@@ -117,8 +127,7 @@ static void identify_caller(
 		return;
 	application_decode(
 		scratch, indexer_get(p->applications, scratch, p->ns, application), &app);
-	/* A deleted application decodes with an empty owner, so use its last known owner. */
-	l->owner = arena_dup(a, *app.owner ? app.owner : owner_remembered(scratch, p, application));
+	l->owner = arena_dup(a, owner_of_line(scratch, p, l, application, &app));
 	if (!l->owner)
 		return;
 	l->plan = arena_dup(a, plan_of_line(l, e ? application_subscription_to(&app, e) : NULL));

@@ -401,7 +401,7 @@ static void recipients_transfer(struct txn *t, struct application *app, const ch
 bool application_transfer(struct txn *t, struct application *app, const char *owner)
 {
 	const char *remedy = arena_printf(t->arena,
-		"delete that one, or rename this one by sending {\"name\": \"NEW\"} to PUT /api/am/store/v1/applications/%s",
+		"rename this one first, in its settings or by sending {\"name\": \"NEW\"} to PUT /api/am/store/v1/applications/%s",
 		app->id);
 
 	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
@@ -416,8 +416,10 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	if (!owner_is_allowed(t, owner))
 		return false;
 	recipients_transfer(t, app, owner);
-	/* The keys must not keep the former owner's groups, so owner_groups gets an empty list. */
+	app->former_owner = app->owner;
+	app->owner_changed_s = t->now_s;
 	app->owner = owner;
+	/* The keys must not keep the former owner's groups, so owner_groups gets an empty list. */
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
 	return name_is_free(t, app, remedy) && owner_has_room(t, owner) &&
