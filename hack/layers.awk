@@ -30,7 +30,7 @@ BEGIN {
 	may["portal/people"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/jwt/ portal/core portal/web portal/keys"
 	may["portal/mail"] = "lib/base lib/json lib/api lib/plan/reasons.h portal/core portal/people"
 	may["portal/rest"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/"
-	may["portal/identity"] = "lib/base lib/json lib/api portal/core portal/people portal/project portal/rest portal/token"
+	may["portal/identity"] = "lib/base lib/json lib/api portal/core portal/mail/notice.h portal/people portal/project portal/rest portal/token"
 	may["portal/site"] = "lib/base lib/json lib/api portal/"
 	may["portal/usage"] = "lib/base lib/json lib/api portal/core gateway/core/auth/live/"
 	may["compiler"] = "lib/base lib/json lib/yaml lib/x509 lib/api gateway/core gateway/schema gateway/hook/hook.h"

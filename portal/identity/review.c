@@ -10,6 +10,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/mail/notice.h"
 #include "portal/people/people.h"
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
@@ -74,6 +75,7 @@ void review_hold(
 		s->status = "ON_HOLD";
 		s->requested_policy = NULL;
 		subscription_request(s, reason, t->now_s);
+		notice_hold(t, app, s);
 	} else {
 		s->status = "BLOCKED";
 	}

@@ -37,6 +37,8 @@ struct composer {
 	struct provider provider;
 	struct ledger ledger;
 	struct mailing *mailing;
+	/* const char *: the ids of the APIs whose publishers have been told of a hold */
+	struct vec held_apis;
 };
 
 /* ---- recipients ---- */
@@ -197,6 +199,32 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 			application_text(c, json_get_str(notice, "name"),
 				json_get_str(notice, "application")),
 			reason_text(a, "The publisher wrote:", notice)));
+}
+
+/* Mails the subscriber, and once in a run also the publishers, because a hold usually affects many
+ * subscriptions. */
+static void hold_compose(struct composer *c, const struct entry *e, const struct json *notice)
+{
+	struct arena *a = c->t->arena;
+	struct vec publishers;
+
+	user_mail_add(c, json_get_str(notice, "user"),
+		arena_printf(a, "%s: your subscription waits for approval", api_name(a, e)),
+		arena_printf(a,
+			"Your keys and tokens do not work at %s until a publisher approves your subscription.\n%s\n\n%s",
+			api_name(a, e), json_get_str(notice, "reason"),
+			application_text(c, json_get_str(notice, "name"),
+				json_get_str(notice, "application"))));
+	if (vec_has_str(&c->held_apis, e->id))
+		return;
+	vec_add(a, &c->held_apis, arena_dup(a, e->id));
+	publishers = publisher_addresses(c, e);
+	mails_add(c, &publishers,
+		arena_printf(a, "%s: subscriptions wait for approval", api_name(a, e)),
+		arena_printf(a,
+			"The portal has put subscriptions to %s on hold, and their calls are refused.\n\n"
+			"Approve or decline them: %s/devportal/publisher\n",
+			api_name(a, e), c->t->portal->url));
 }
 
 /* Mails an owner, and the users who subscribed its applications, that the account was suspended or
@@ -370,6 +398,8 @@ static void notice_compose(struct composer *c, const struct json *notice)
 			request_compose(c, e, notice);
 		else if (str_eq(kind, NOTICE_DECISION) && entry_has_id(e, api))
 			decision_compose(c, e, notice);
+		else if (str_eq(kind, NOTICE_HOLD) && entry_has_id(e, api))
+			hold_compose(c, e, notice);
 }
 
 void mail_compose(struct txn *t, const struct json *notices, struct mailing *ret)

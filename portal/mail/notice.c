@@ -27,3 +27,12 @@ void notice_decision(struct txn *t, const struct application *app, const struct 
 			NOTICE_DECISION, notice_recipient(app, s), s->api, app->id, app->name,
 			s->decision.policy, s->decision.reason, s->decision.is_approved));
 }
+
+void notice_hold(struct txn *t, const struct application *app, const struct subscription *s)
+{
+	vec_add(t->arena, &t->notices,
+		json_format(t->arena,
+			"{'kind':%s,'user':%s,'api':%s,'application':%s,'name':%s,'reason':%s}",
+			NOTICE_HOLD, notice_recipient(app, s), s->api, app->id, app->name,
+			s->reason));
+}
