@@ -275,8 +275,6 @@ struct rank_match rank_operation(
 {
 	struct rank_match match = { .score = 0 };
 
-	if (operation_is_route(operation)) /* it has no page that a hit could lead to */
-		return match;
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
 		int score = word_score(w, e, operation);
 

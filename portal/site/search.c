@@ -98,6 +98,15 @@ static const char *field_name(struct arena *a, const struct hit *hit)
 	return arena_dupn(a, at, strcspn(at, " "));
 }
 
+/* Returns whether the operation is another method of the route that was found last. */
+static bool route_is_repeated(const struct vec *hits, const struct json *operation)
+{
+	const struct hit *last = hits->n > 0 ? hits->at[hits->n - 1] : NULL;
+
+	return last && operation_is_route(operation) && operation_is_route(last->operation) &&
+	       str_eq(json_get_str(operation, "path"), json_get_str(last->operation, "path"));
+}
+
 /* Adds the best `max` matching operations to the API's JSON, and the number of all matches. */
 static void operations_set(struct arena *a, struct json *api, const struct rank_query *q,
 	const struct entry *e, size_t max)
@@ -108,7 +117,7 @@ static void operations_set(struct arena *a, struct json *api, const struct rank_
 	json_foreach (o, e->operations) {
 		const struct rank_match match = rank_operation(q, e, o);
 
-		if (match.score > 0)
+		if (match.score > 0 && !route_is_repeated(&hits, o))
 			hits_add(a, &hits, (struct hit){ .match = match, .operation = o });
 	}
 	hits_sort(&hits);

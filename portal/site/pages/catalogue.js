@@ -4,9 +4,9 @@ import { brand, brandLinks } from './brand.js';
 import { el, initialsIcon, show } from './dom.js';
 import { lead, markdown } from './markdown.js';
 import { planLimit } from './plans.js';
-import { countText, find, operationItem, resultsView, searchBox } from './search.js';
+import { countText, find, operationItem, resultsView, routeItem, searchBox } from './search.js';
 import { person, signInLink } from './server.js';
-import { counted, newestFirst, pathName, stateMark, versionText } from './words.js';
+import { counted, newestFirst, stateMark, versionText } from './words.js';
 
 const WELCOME =
 	'# Find an API\nRead its reference, get a key, and send your first request from the page.';
@@ -25,20 +25,6 @@ function versionLink(version) {
 		),
 	);
 }
-
-// A route has no page of its own, so it leads to the table in the overview.
-const routeItem = (api, path) =>
-	el(
-		'li',
-		{},
-		el(
-			'a',
-			{ href: `/devportal/apis/${api.id}` },
-			el('span', { class: 'method' }, 'ROUTE'),
-			' ',
-			pathName(path),
-		),
-	);
 
 // The title leads to the newest version that takes subscribers.
 function card(versions) {

@@ -3,15 +3,30 @@ import { button } from './action.js';
 import { dialog, el, show } from './dom.js';
 import { findGuides } from './guide.js';
 import { get, person, portal } from './server.js';
-import { counted, operationKey, operationName, stateMark, versionText } from './words.js';
+import { counted, operationKey, operationName, pathName, stateMark, versionText } from './words.js';
 
 const WAIT_MS = 120; // while somebody types
 
 export const find = (parameters, signal) =>
 	get(portal(`/apis?${new URLSearchParams(parameters)}`), signal);
 
+// A route has no page of its own, so it leads to the table in the overview.
+export const routeItem = (api, path) =>
+	el(
+		'li',
+		{},
+		el(
+			'a',
+			{ href: `/devportal/apis/${api.id}` },
+			el('span', { class: 'method' }, 'ROUTE'),
+			' ',
+			pathName(path),
+		),
+	);
+
 // The page of the API replaces this fragment by the operation's own URL.
 export function operationItem(api, operation) {
+	if (operation.route) return routeItem(api, operation.path);
 	return el(
 		'li',
 		{},
