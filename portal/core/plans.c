@@ -43,22 +43,30 @@ static bool caller_is_external(const struct entry *e, const struct caller *c)
 	return role == ROLE_CUSTOMER || (role == ROLE_NONE && plans_admit_customers(e));
 }
 
-struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c)
+struct json *plans_of_subscriber(
+	struct arena *a, const struct entry *e, const struct caller *c, const char *present)
 {
-	struct json *offered = json_array(a);
+	struct json *plans = json_array(a);
 
 	json_foreach (plan, e->plans ? e->plans : plans_built_in(a, e)) {
+		const char *name = json_get_str(plan, "name");
+		const bool is_withheld = caller_is_external(e, c) && !plan_is_for_customers(plan);
 		struct json *copy;
 
-		if (!json_get_str(plan, "name") || json_get_bool(plan, "unavailable", false) ||
-			(caller_is_external(e, c) && !plan_is_for_customers(plan)))
+		if (!name || json_get_bool(plan, "unavailable", false) ||
+			(is_withheld && !str_eq(name, present)))
 			continue;
 		copy = json_dup(a, plan);
-		json_set_bool(
-			a, copy, "approval", e->approval || json_get_bool(plan, "approval", false));
-		json_add(offered, copy);
+		json_set_bool(a, copy, "approval",
+			is_withheld || e->approval || json_get_bool(plan, "approval", false));
+		json_add(plans, copy);
 	}
-	return offered;
+	return plans;
+}
+
+struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c)
+{
+	return plans_of_subscriber(a, e, c, NULL);
 }
 
 struct json *plans_names(struct arena *a, const struct entry *e, const struct caller *c)

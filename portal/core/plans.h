@@ -25,6 +25,11 @@ bool plans_admit_customers(const struct entry *e);
  * approval. */
 struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c);
 
+/* Works like plans_offered, but includes the plan `present` even if only a publisher can assign
+ * that plan. */
+struct json *plans_of_subscriber(
+	struct arena *a, const struct entry *e, const struct caller *c, const char *present);
+
 /* Returns the names of the plans that user `c` may see. */
 struct json *plans_names(struct arena *a, const struct entry *e, const struct caller *c);
 

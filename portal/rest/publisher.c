@@ -17,6 +17,7 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
+#include "portal/rest/precondition.h"
 #include "portal/rest/record.h"
 #include "portal/rest/search.h"
 
@@ -111,7 +112,8 @@ void rest_api_action(struct txn *t)
 	enum lifecycle next;
 	struct record r;
 
-	if (!e)
+	if (!e || !record_open(t, e, &r) ||
+		!precondition_check(t, state_of_api(t, e, entry_settings(t->arena, e))))
 		return;
 	if (!lifecycle_next(e->state, action, &next)) {
 		fault_reply(t, 400,
@@ -125,8 +127,6 @@ void rest_api_action(struct txn *t)
 			"lifecycleChecklist is not supported: change other versions and subscriptions one by one");
 		return;
 	}
-	if (!record_open(t, e, &r))
-		return;
 	record_set_state(t, &r, next);
 	record_write(t, &r);
 	web_reply_json(t->arena, &t->response, 200,

@@ -14,6 +14,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
+#include "portal/rest/precondition.h"
 #include "portal/site/handlers.h"
 
 enum {
@@ -213,6 +214,12 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set_bool(a, api, "takesPortalKeys", site_api_takes_keys(e));
 	json_set_bool(a, api, "approval", e->approval);
 	json_set_bool(a, api, "mayManage", caller_publishes(&t->caller, e->gateway));
+	if (caller_publishes(&t->caller, e->gateway)) {
+		struct json *settings = entry_settings(a, e);
+
+		json_set_str(a, api, "etag", state_of_api(t, e, settings).etag);
+		json_set(a, api, "settings", settings);
+	}
 	if (e->api.name && sees_cluster(t, e))
 		json_set(a, api, "imageWarnings", image_warnings(t, e));
 	return api;

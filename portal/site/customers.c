@@ -21,6 +21,7 @@
 #include "portal/rest/application/owned.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
+#include "portal/rest/precondition.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/usage/bill.h"
@@ -138,8 +139,11 @@ static void subscriptions_add(void *arg, const struct application *app)
 static struct json *customer_view(struct txn *t, const char *owner)
 {
 	struct subscription_list all = { t, json_array(t->arena) };
-	struct json *customer = json_format(t->arena, "{'owner':%s,'email':%s,'suspension':%j}",
-		owner, binding_watched(t, t->arena, owner).email, suspension_of(t, owner));
+	const struct json *suspension = suspension_of(t, owner);
+	struct json *customer =
+		json_format(t->arena, "{'owner':%s,'email':%s,'suspension':%j,'etag':%s}", owner,
+			binding_watched(t, t->arena, owner).email, suspension,
+			state_of_suspension(t, owner, suspension).etag);
 
 	applications_each(t->portal->applications, owner, "", subscriptions_add, &all);
 	json_set(t->arena, customer, "subscriptions", all.list);
@@ -335,7 +339,7 @@ static void suspension_set(struct txn *t, const char *reason)
 		json_prune(json_format(t->arena, "{'owner':%s,'reason':%s,'user':%s,'since':%s}",
 			owner, reason, t->caller.user, clock_rfc3339(t->arena, t->now_s * 1000)));
 
-	if (!owner)
+	if (!owner || !precondition_check(t, state_of_suspension(t, owner, json_get(live, "data"))))
 		return;
 	t->response.status = 204;
 	if (reason) {
@@ -359,7 +363,10 @@ void site_suspend(struct txn *t)
 
 	if (!reason_read(t, &reason))
 		return;
-	if (reason)
+	if (str_eq(json_get_str(t->json, "owner"), t->caller.user))
+		fault_reply(t, 403,
+			"you cannot suspend yourself, because you could not resume: ask another publisher");
+	else if (reason)
 		suspension_set(t, reason);
 	else
 		fault_reply(t, 400, "the reason is missing: write one for the owner to read");

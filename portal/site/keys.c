@@ -16,6 +16,7 @@
 #include "portal/identity/join.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/listed.h"
+#include "portal/rest/precondition.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/token/claims.h"
@@ -89,7 +90,7 @@ static bool api_lacks_sandbox(const struct entry *e)
 	return e->api.name && e->operations;
 }
 
-/* Returns the API's scopes that no token of the application gets, because they need a group. */
+/* Returns the API's scopes that no token of the application gets. */
 static struct json *withheld_scopes(struct txn *t, struct application app, const struct entry *e)
 {
 	struct arena *a = t->arena;
@@ -122,17 +123,18 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 		if (e)
 			json_add(list,
 				json_format(t->arena,
-					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
+					"{'id':%s,'etag':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
 					"'formerPolicy':%s,'reason':%s,'decision':%j,'withheldScopes':%j,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
 					"'plans':%j,'successor':%j,'qualifier':%s,'lacksSandbox':%b,'takesPortalKeys':%b}}",
-					s->id, s->status, s->policy, s->requested_policy,
+					s->id, state_of_subscription(t, app, s, false).etag,
+					s->status, s->policy, s->requested_policy,
 					s->policy_changed_s, s->since_s, s->former_policy,
 					s->reason, plan_decision_json(t->arena, &s->decision),
 					withheld_scopes(t, *app, e), e->id, e->title, e->version,
 					lifecycle_name(e->state), e->sunset_s,
 					json_of_texts(t->arena, &e->security),
-					plans_offered(t->arena, e, &t->caller),
+					plans_of_subscriber(t->arena, e, &t->caller, s->policy),
 					site_successor(t, e), site_qualifier(t, e),
 					api_lacks_sandbox(e), site_api_takes_keys(e)));
 	}
@@ -146,9 +148,9 @@ void site_application(struct txn *t)
 	if (application_load_owned(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
-				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j,'suspensionReason':%s}",
-				app.id, app.name, app.owner, app.contact, keys_json(t, &app),
-				subscriptions_json(t, &app),
+				"{'id':%s,'etag':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j,'suspensionReason':%s}",
+				app.id, state_of_application(t, &app).etag, app.name, app.owner,
+				app.contact, keys_json(t, &app), subscriptions_json(t, &app),
 				json_get_str(suspension_of(t, app.owner), "reason")));
 }
 

@@ -15,7 +15,9 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
+#include "portal/rest/application/appview.h"
 #include "portal/rest/listed.h"
+#include "portal/rest/precondition.h"
 #include "portal/rest/record.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
@@ -57,12 +59,18 @@ void site_managed(struct txn *t)
 
 /* ---- settings ---- */
 
+static void settings_reply(struct txn *t, const struct entry *e, const struct json *settings)
+{
+	web_reply_json(t->arena, &t->response, 200, settings);
+	web_reply_header(t->arena, &t->response, "ETag", state_of_api(t, e, settings).etag);
+}
+
 void site_settings(struct txn *t)
 {
 	const struct entry *e = api_managed(t, t->params[0]);
 
 	if (e)
-		web_reply_json(t->arena, &t->response, 200, entry_settings(t->arena, e));
+		settings_reply(t, e, entry_settings(t->arena, e));
 }
 
 /* Each check_ function returns the remedy, or NULL for a valid value. */
@@ -132,6 +140,8 @@ void site_settings_change(struct txn *t)
 	if (!e || !record_open(t, e, &r))
 		return;
 	settings = entry_settings(a, e);
+	if (!precondition_check(t, state_of_api(t, e, settings)))
+		return;
 	json_foreach (v, t->json) {
 		const char *remedy;
 
@@ -151,7 +161,7 @@ void site_settings_change(struct txn *t)
 	txn_event(t, "api.settings", e->id,
 		json_format(a, "{'id':%s,'name':%s,'version':%s,'settings':%j,'user':%s}", e->id,
 			e->title, e->version, settings, t->caller.user));
-	web_reply_json(a, &t->response, 200, settings);
+	settings_reply(t, e, settings);
 }
 
 /* ---- pending subscriptions ---- */
@@ -160,6 +170,22 @@ struct requests {
 	struct txn *t;
 	struct json *list;
 };
+
+static struct json *request_view(struct txn *t, const struct application *app,
+	const struct subscription *s, const struct entry *e)
+{
+	struct json *row = json_format(t->arena,
+		"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'status':%s,'policy':%s,"
+		"'requested':%l,'reason':%s,"
+		"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j,'qualifier':%s}}",
+		s->id, app->name, app->owner, app->contact, s->since_s, s->status, s->policy,
+		s->requested_s > 0 ? s->requested_s : s->since_s, s->reason, s->requested_policy,
+		e->id, e->title, e->version, plans_offered(t->arena, e, &t->caller),
+		site_qualifier(t, e));
+
+	subscriber_view_complete(t, row, app, s);
+	return row;
+}
 
 /* Lists an application's subscriptions that wait for approval. A text search comes first, so that
  * most applications are not parsed. */
@@ -179,16 +205,7 @@ static bool add_requests(void *arg, const char *text, size_t n)
 
 		if (e && subscription_is_waiting(s) &&
 			caller_publishes(&all->t->caller, e->gateway))
-			json_add(all->list,
-				json_format(a,
-					"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'policy':%s,"
-					"'requested':%l,'reason':%s,"
-					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j,'qualifier':%s}}",
-					s->id, app.name, app.owner, app.contact, s->since_s,
-					s->policy, s->requested_s > 0 ? s->requested_s : s->since_s,
-					s->reason, s->requested_policy, e->id, e->title, e->version,
-					plans_offered(a, e, &all->t->caller),
-					site_qualifier(all->t, e)));
+			json_add(all->list, request_view(all->t, &app, s, e));
 	}
 	return json_len(all->list) < MAX_REQUESTS;
 }

@@ -19,6 +19,7 @@
 #include "portal/rest/application/owned.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/page.h"
+#include "portal/rest/precondition.h"
 
 /* ---- lists ---- */
 
@@ -123,12 +124,18 @@ void rest_application_create(struct txn *t)
 	reply(t, &app, 201);
 }
 
+/* Loads the application of the request's path, and checks the request's precondition. */
+static bool application_load_to_change(struct txn *t, struct application *ret)
+{
+	return application_load_owned(t, t->params[1], ret) &&
+	       precondition_check(t, state_of_application(t, ret));
+}
+
 void rest_application_update(struct txn *t)
 {
 	struct application app;
 
-	if (!application_load_owned(t, t->params[1], &app) ||
-		!application_parse_fields(t, t->json, &app))
+	if (!application_load_to_change(t, &app) || !application_parse_fields(t, t->json, &app))
 		return;
 	application_write(t, &app);
 	reply(t, &app, 200);
@@ -196,7 +203,7 @@ void rest_application_transfer(struct txn *t)
 	bool revokes = false;
 	struct json *item;
 
-	if (!application_load_owned(t, t->params[1], &app) || !transfer_request_check(t) ||
+	if (!application_load_to_change(t, &app) || !transfer_request_check(t) ||
 		!transfer_revokes(t, &app, owner, &revokes))
 		return;
 	const struct application before = app;
@@ -233,7 +240,7 @@ void rest_application_delete(struct txn *t)
 {
 	struct application app;
 
-	if (!application_load_owned(t, t->params[1], &app) || !deletion_record(t, &app))
+	if (!application_load_to_change(t, &app) || !deletion_record(t, &app))
 		return;
 	delete_one(t, &app);
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));

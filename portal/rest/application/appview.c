@@ -6,8 +6,11 @@
 #include "portal/core/catalog.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
+#include "portal/rest/application/blocked_owners.h"
+#include "portal/rest/precondition.h"
 #include "portal/token/client.h"
 
 static const struct json *or_object(struct arena *a, const struct json *v)
@@ -122,6 +125,16 @@ struct json *subscription_view(struct txn *t, const struct application *app,
 		s->id, app->id, api_id, s->policy, s->status,
 		api ? api_item(t->arena, api, false) : NULL, application_item(t, app, false));
 	json_set_str(t->arena, v, "requestedThrottlingPolicy", s->requested_policy);
+	json_set_str(t->arena, v, "reason", s->reason);
 	json_set(t->arena, v, "decision", plan_decision_json(t->arena, &s->decision));
 	return v;
+}
+
+void subscriber_view_complete(struct txn *t, struct json *row, const struct application *app,
+	const struct subscription *s)
+{
+	json_set_str(t->arena, row, "etag", state_of_subscription(t, app, s, true).etag);
+	json_set_bool(
+		t->arena, row, "ownerIsBlocked", owner_is_blocked_elsewhere(t, app->owner, s));
+	json_set_bool(t->arena, row, "ownerIsSuspended", suspension_of(t, app->owner));
 }

@@ -30,4 +30,9 @@ struct json *scopes_view(struct txn *t, const struct application *app, bool is_o
 struct json *subscription_view(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *api, bool is_old);
 
+/* Adds to a row of a publisher's list the subscription's etag, and whether its owner is blocked or
+ * suspended. */
+void subscriber_view_complete(struct txn *t, struct json *row, const struct application *app,
+	const struct subscription *s);
+
 #endif

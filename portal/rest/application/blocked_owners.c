@@ -61,13 +61,39 @@ static void block_find(void *arg, const struct application *app)
 			search->is_found = true;
 }
 
-bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e)
+/* Searches the text first, because lists ask this for each of their rows. */
+static bool owner_has_block(struct txn *t, const char *owner, const struct entry *e)
 {
 	struct search search = { .entry = e };
 
-	applications_each_subscribed(t->portal->applications, owner, e, block_find, &search);
-	return search.is_found || owner_is_stored(t, owner, e->id) ||
+	applications_each(t->portal->applications, owner, "\"BLOCKED\"", block_find, &search);
+	applications_each(t->portal->applications, owner, "PROD_ONLY_BLOCKED", block_find, &search);
+	return search.is_found;
+}
+
+bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e)
+{
+	return owner_has_block(t, owner, e) || owner_is_stored(t, owner, e->id) ||
 	       owner_is_stored(t, owner, e->other_id);
+}
+
+static bool owner_is_cached(struct txn *t, const char *owner, const char *id)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct json *stored = id ? indexer_get(t->portal->settings, scratch, t->portal->ns,
+						 config_map_ref(t, id).name)
+				       : NULL;
+
+	return json_path(stored, "data", owner_key(scratch, owner), NULL);
+}
+
+bool owner_is_blocked_elsewhere(struct txn *t, const char *owner, const struct subscription *s)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+	return e && !subscription_has_block(s) &&
+	       (owner_has_block(t, owner, e) || owner_is_cached(t, owner, e->id) ||
+		       owner_is_cached(t, owner, e->other_id));
 }
 
 bool blocked_owners_add(struct txn *t, const struct application *app)

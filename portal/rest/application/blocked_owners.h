@@ -20,6 +20,10 @@ struct txn;
 /* May request a read, in which case the handler's results are discarded (see txn.h). */
 bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e);
 
+/* Returns whether the subscription is not blocked itself, but its owner is. This function reads
+ * only the cache. */
+bool owner_is_blocked_elsewhere(struct txn *t, const char *owner, const struct subscription *s);
+
 /* The next two functions return false if the handler must return (see txn.h). */
 
 /* Stores the owner of an application's blocked subscriptions, before the application leaves. */

@@ -31,6 +31,7 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
+#include "portal/rest/precondition.h"
 #include "portal/token/revocation/live.h"
 
 enum {
@@ -111,16 +112,19 @@ static void subscriber_add(struct listing *l, const char *text, size_t n)
 	const struct subscription *s;
 	struct application app;
 	struct err impossible;
+	struct json *row;
 
 	application_decode(scratch, json_parse(scratch, text, n, &impossible), &app);
 	s = application_subscription_to(&app, l->api);
-	if (s)
-		json_add(l->list,
-			json_prune(json_format(a,
-				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
-				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s,'keepsCredentials':%b}",
-				s->id, application_item(l->t, &app, false), s->policy,
-				s->requested_policy, s->status, s->reason, s->keeps_credentials)));
+	if (!s)
+		return;
+	row = json_prune(json_format(a,
+		"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
+		"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s,'keepsCredentials':%b}",
+		s->id, application_item(l->t, &app, false), s->policy, s->requested_policy,
+		s->status, s->reason, s->keeps_credentials));
+	subscriber_view_complete(l->t, row, &app, s);
+	json_add(l->list, row);
 }
 
 /* Counts a subscriber, but parses it only if it is on the requested page. */
@@ -175,8 +179,16 @@ bool subscription_load(struct txn *t, const char *id, bool is_publisher, struct 
 				*ret = s;
 				return true;
 			}
-	fault_reply(t, 404, "there is no subscription \"%.100s\"", id);
+	fault_reply(t, 404, "there is no subscription \"%.100s\": it may have been removed", id);
 	return false;
+}
+
+/* Works like subscription_load, and then checks the request's precondition. */
+static bool subscription_load_to_change(struct txn *t, const char *id, bool is_publisher,
+	struct application *app, struct subscription **ret)
+{
+	return subscription_load(t, id, is_publisher, app, ret) &&
+	       precondition_check(t, state_of_subscription(t, app, *ret, is_publisher));
 }
 
 static void reply(
@@ -214,8 +226,8 @@ void rest_unsubscribe(struct txn *t)
 	struct subscription *gone;
 	struct application app;
 
-	if (!subscription_load(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
-		!subscription_leave(t, &app, gone))
+	if (!subscription_load_to_change(t, t->params[1], false, &app, &gone) ||
+		!may_remove(t, gone) || !subscription_leave(t, &app, gone))
 		return;
 	application_write(t, &app);
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
@@ -394,7 +406,8 @@ void rest_subscription_update(struct txn *t)
 	struct application app;
 	const char *reason;
 
-	if (!reason_read(t, &reason) || !subscription_load(t, t->params[1], false, &app, &s))
+	if (!reason_read(t, &reason) ||
+		!subscription_load_to_change(t, t->params[1], false, &app, &s))
 		return;
 	if (!str_eq(s->status, "UNBLOCKED")) {
 		fault_reply(t, 409,
@@ -436,7 +449,7 @@ void rest_subscription_move(struct txn *t)
 	const char *reason;
 
 	if (!reason_read(t, &reason) ||
-		!subscription_load(t, web_get(query, "subscriptionId"), true, &app, &s))
+		!subscription_load_to_change(t, web_get(query, "subscriptionId"), true, &app, &s))
 		return;
 	e = api_listed(t, s->api);
 	if (!e || !plan_read(t, e, s, name, &plan))
@@ -491,7 +504,7 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	const char *reason;
 	bool decides_request;
 
-	if (!reason_read(t, &reason) || !subscription_load(t, id, true, &app, &s))
+	if (!reason_read(t, &reason) || !subscription_load_to_change(t, id, true, &app, &s))
 		return;
 	if (is_block && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";

@@ -1,8 +1,50 @@
 // Buttons and forms that ask the portal, and show its refusal beside them.
 import { dialog, el, show } from './dom.js';
-import { offersRegistration, signInLink } from './server.js';
+import { exchange, offersRegistration, signInLink } from './server.js';
+
+// The page showed a state that has changed, or an object that is gone.
+class Outdated extends Error {}
+
+// Sends a change that was decided on the state with this etag, and resolves to the new etag, if the response has one.
+// If the page is outdated, again() first shows the present state.
+export async function decide(method, path, body, etag, again) {
+	try {
+		return (await exchange(method, path, body, { etag })).etag;
+	} catch (error) {
+		if (![404, 412].includes(error.status)) throw error;
+		await again();
+		throw new Outdated(error.message);
+	}
+}
 
 // The portal's messages begin in lower case, some of them with a name that has to stay so.
+const sentenceOf = ({ message }) =>
+	message.replace(
+		/^(there|the|no|an?|usage|application|too) /,
+		(word) => word[0].toUpperCase() + word.slice(1),
+	);
+
+// This needs a dialog of its own, because the present state has replaced the control that was pressed.
+function outdatedDialog(error) {
+	const close = el(
+		'button',
+		{ type: 'button', class: 'main', onclick: () => element.close() },
+		'Close',
+	);
+	const element = dialog(
+		'Nothing was changed',
+		{},
+		el(
+			'div',
+			{ class: 'confirmation' },
+			el('h2', {}, 'Nothing was changed'),
+			el('p', {}, `${sentenceOf(error)}.`),
+			el('p', {}, 'The page now shows the present state.'),
+			el('div', { class: 'buttons' }, close),
+		),
+	);
+}
+
 export function failure(error) {
 	if (error.status === 401)
 		return el(
@@ -11,14 +53,7 @@ export function failure(error) {
 			'You are not signed in. ',
 			el('a', { href: signInLink() }, 'Sign in'),
 		);
-	return el(
-		'p',
-		{ class: 'bad', role: 'alert' },
-		error.message.replace(
-			/^(there|the|no|an?|usage|application|too) /,
-			(word) => word[0].toUpperCase() + word.slice(1),
-		),
-	);
+	return el('p', { class: 'bad', role: 'alert' }, sentenceOf(error));
 }
 
 // Null unless people can register. It returns to the view that is open when it is pressed.
@@ -48,7 +83,10 @@ export function guarded(act, outcome) {
 		try {
 			show(outcome, await act());
 		} catch (error) {
-			show(outcome, failure(error));
+			if (error instanceof Outdated) {
+				control.closest('dialog[open]:has(form.confirmation)')?.close();
+				outdatedDialog(error);
+			} else show(outcome, failure(error));
 		}
 		control.removeAttribute('aria-busy');
 		if (!control.isConnected && document.activeElement === document.body)

@@ -188,7 +188,7 @@ export function openKeyDialog(application, again) {
 				apiIds: covered.length < keyed.length ? covered.map(({ id }) => id) : undefined,
 			});
 			await again().catch(() => null);
-			return newKeyView(key, tokenService, context);
+			return newKeyView(key, application.subscriptions, tokenService, context);
 		},
 	);
 }

@@ -1,5 +1,5 @@
 // One application: its keys, the APIs that it may call, its usage, and its owner.
-import { button, confirmation } from './action.js';
+import { button, confirmation, decide } from './action.js';
 import { keysView, openKeyDialog } from './application-keys.js';
 import { refusalsTable, remedy } from './codes.js';
 import { el, lazyDetails, show, soft, table } from './dom.js';
@@ -8,9 +8,9 @@ import { isOfConsole } from './key.js';
 import { backLink, pageTabs, settingsBox } from './page-tabs.js';
 import { planNamed, planTitle } from './plans.js';
 import { quotaDays } from './quota.js';
-import { ask, get, person, portal, store } from './server.js';
+import { get, person, portal, store } from './server.js';
 import { apiLink, subscriptionsView } from './subscriptions.js';
-import { contactForm, ownerView, transferForm } from './team.js';
+import { detailsForm, transferForm } from './team.js';
 import { PLAN_LIMIT_REACHED, planNews, suspensionNews, upgradeView } from './upgrade.js';
 import { callsOf, MAX_DAYS, readUsage, share, usageView } from './usage.js';
 import { day, DAY_S, now } from './words.js';
@@ -63,8 +63,10 @@ function lookBack(path, application, recent) {
 
 // ---- settings ----
 
-function deleteButton(application) {
-	const { id, name, keys, subscriptions } = application;
+// A new key does not change the etag, so the dialog reads the present keys.
+async function deleteDialog(application, again) {
+	const { id, name, subscriptions, etag } = application;
+	const { keys } = await get(portal(`/applications/${id}`));
 	const warnings = subscriptions
 		.filter(({ api, policy }) => planNamed(api.plans, policy)?.onePerOwner)
 		.map(
@@ -81,20 +83,15 @@ function deleteButton(application) {
 		keyEffects(keys, (key) => revokedText(apisOf(key, application))),
 	];
 	const remove = () =>
-		ask('DELETE', store(`/applications/${id}`)).then(() =>
+		decide('DELETE', store(`/applications/${id}`), undefined, etag, again).then(() =>
 			location.assign('/devportal/applications'),
 		);
-	return button(
-		'Delete this application',
-		() => confirmation('Delete this application', question, remove, 'danger'),
-		{ style: 'danger' },
-	);
+	return confirmation('Delete this application', question, remove, 'danger');
 }
 
 function settingsView(application, who, again) {
 	const transfer = transferForm(application, who, again);
 	return [
-		settingsBox('Owner and contact', [ownerView(application), contactForm(application)]),
 		transfer &&
 			settingsBox(
 				'Transfer',
@@ -110,7 +107,9 @@ function settingsView(application, who, again) {
 			'Delete',
 			[
 				soft('All its keys and tokens stop working. This cannot be undone.'),
-				deleteButton(application),
+				button('Delete this application', () => deleteDialog(application, again), {
+					style: 'danger',
+				}),
 			],
 			'danger',
 		),
@@ -175,9 +174,13 @@ export async function applicationPage(main, id) {
 	const again = () => get(portal(path)).then(fill);
 	const [news, keys, subscriptions, settings] = Array.from({ length: 4 }, () => el('div', {}));
 	const usage = usageTab(path, recent, application, again);
+	const heading = el('h1', {});
+	const details = detailsForm(id, again);
 	let shown;
 	function fill(current) {
 		shown = current;
+		show(heading, current.name);
+		details.update(current);
 		usage.update(current);
 		show(
 			news,
@@ -213,18 +216,16 @@ export async function applicationPage(main, id) {
 			path: 'subscriptions',
 			content: [el('h2', {}, 'Subscriptions'), subscriptions],
 		},
-		{ name: 'Settings', path: 'settings', content: settings },
+		{
+			name: 'Settings',
+			path: 'settings',
+			content: [settingsBox('Owner, name and contact', details.view), settings],
+		},
 	]);
 	fill(application);
-	show(
-		main,
-		backLink('/devportal/applications', 'Applications'),
-		el('h1', {}, application.name),
-		news,
-		tabs.element,
-	);
+	show(main, backLink('/devportal/applications', 'Applications'), heading, news, tabs.element);
 	return () => {
 		tabs.showCurrent();
-		return application.name;
+		return shown.name;
 	};
 }

@@ -59,7 +59,7 @@ const FAULTS = {
 	900909: [401, 'The subscription is not active. Ask the publisher.'],
 	900910: [
 		403,
-		'The token lacks the scope, or the call used an API key, which has no scopes. Request a token with the operation’s scope. If the publisher restricts that scope to a group, the application’s owner must be in it.',
+		'The token lacks the scope, or the call used an API key, which has no scopes. Request a token with the operation’s scope. If the new token lacks it too, ask the publisher to allow that scope for the application’s owner.',
 	],
 	900911: [401, 'User name or password is wrong. The publisher has the list of users.'],
 	900912: [

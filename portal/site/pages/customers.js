@@ -1,12 +1,12 @@
 // All owners of applications, for publishers: their plans, their calls in a month, and suspensions.
-import { button, confirmation, failure } from './action.js';
+import { button, confirmation, decide, failure } from './action.js';
 import { el, select, show, soft, table } from './dom.js';
 import { reasonField } from './plans.js';
 import { requirePublisher } from './publisher.js';
 import { ask, get, isGlobalPublisher, portal } from './server.js';
-import { applicationLink, ownerCell, reasonView } from './subscribers.js';
+import { applicationLink, ownerCell } from './subscribers.js';
 import { groupOf, ownerText } from './team.js';
-import { apiText, day, SUBSCRIPTION_STATES } from './words.js';
+import { apiText, day, reasonView, SUBSCRIPTION_STATES } from './words.js';
 
 const PAGE_ROWS = 50;
 const MONTHS = 14; // the open one, and 13 closed ones
@@ -92,11 +92,12 @@ const teamsWarning = (applications) =>
 		),
 	);
 
-function suspensionButton({ owner, suspension, teamApplications }, again) {
+function suspensionButton({ owner, suspension, etag, teamApplications }, who, again) {
 	if (suspension)
 		return button('Resume', () =>
-			ask('POST', portal('/customers/resume'), { owner }).then(again),
+			decide('POST', portal('/customers/resume'), { owner }, etag, again).then(again),
 		);
+	if (owner === who.user) return null;
 	return button(
 		'Suspend',
 		() => {
@@ -133,7 +134,8 @@ function suspensionButton({ owner, suspension, teamApplications }, again) {
 }
 
 export async function customersPage(main) {
-	const maySuspend = isGlobalPublisher(await requirePublisher());
+	const who = await requirePublisher();
+	const maySuspend = isGlobalPublisher(who);
 	const search = el('input', { type: 'search', oninput: searchSoon });
 	const month = select(
 		{ onchange: () => turnTo(offset) },
@@ -211,7 +213,9 @@ export async function customersPage(main) {
 							customer.calls ?? '–',
 							customer.succeeded ?? '–',
 							stateCell(customer.suspension),
-							...(maySuspend ? [suspensionButton(customer, () => read(offset))] : []),
+							...(maySuspend
+								? [suspensionButton(customer, who, () => read(offset))]
+								: []),
 						]),
 					)
 				: soft('No customer was found.'),

@@ -3,6 +3,7 @@ import { form } from './action.js';
 import { abbreviate, codeCard } from './code.js';
 import { choiceCard, copyButton, dialog, el, facts, show, soft } from './dom.js';
 import { firstCall, keyPlace, tokenCommand } from './reference/commands.js';
+import { withheldView } from './scopes.js';
 import { operationName } from './words.js';
 
 const KINDS = {
@@ -61,14 +62,15 @@ export function commandView({ operation, command, remarks, advice }, { apiKey, c
 }
 
 // Returns the only view that there will be of a result of createKey.
-// context is that of an API which accepts the key, if there is one. The command calls the preferred operation if that is harmless.
-export function newKeyView(key, tokenService, context, preferred) {
+// subscriptions are those that the key serves. context is that of an API which accepts the key, if there is one. The command calls the preferred operation if that is harmless.
+export function newKeyView(key, subscriptions, tokenService, context, preferred) {
 	const call = context && firstCall(context, key, preferred);
 	const place =
 		call?.operation?.enforced.apiKey ??
 		context?.api.operations.find((operation) => operation.apiKey)?.apiKey;
 	return {
 		call,
+		hasNewKey: true,
 		content: [
 			el('h2', {}, key.apiKey ? 'Your API key' : 'Your client secret'),
 			el(
@@ -94,6 +96,7 @@ export function newKeyView(key, tokenService, context, preferred) {
 							],
 						],
 					),
+			!key.apiKey && subscriptions.map((subscription) => withheldView(subscription, context)),
 			call
 				? commandView(call, key)
 				: !key.apiKey && [
@@ -104,12 +107,17 @@ export function newKeyView(key, tokenService, context, preferred) {
 	};
 }
 
-// Shows a form. act() returns {content, buttons}, which replaces the form. A click beside the dialog does not close it, because the key would be lost.
+// Shows a form. act() returns {content, buttons, hasNewKey}, which replaces the form.
+// Only a button closes a dialog with a new key, because the key would be lost.
 export function keyDialog(verb, heading, fields, act) {
 	const close = (text, style) =>
 		el('button', { type: 'button', class: style, onclick: () => element.close() }, text);
 	const body = el('div', {});
-	function showResult({ content, buttons }) {
+	function showResult({ content, buttons, hasNewKey }) {
+		if (hasNewKey) {
+			element.setAttribute('closedby', 'none');
+			element.oncancel = (event) => event.preventDefault(); // for browsers without closedby
+		}
 		show(
 			body,
 			el(

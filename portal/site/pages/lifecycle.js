@@ -1,7 +1,7 @@
 // The state of an API, and the dialogs that show whom a change affects.
-import { button, confirmation } from './action.js';
+import { button, confirmation, decide } from './action.js';
 import { copyButton, el, facts, select, soft, table } from './dom.js';
-import { ask, get, getAll, portal, publisher, store } from './server.js';
+import { get, getAll, portal, publisher, store } from './server.js';
 import { callerName } from './subscribers.js';
 import { apiLink } from './subscriptions.js';
 import { mailLink } from './team.js';
@@ -91,12 +91,11 @@ async function optionOf({ id, name, version }, all) {
 	return [id, apiText(await get(portal(`/apis/${id}`)))];
 }
 
-// {fields, save()}. Other versions of the API come first, and a new deprecation suggests the newest.
-async function deprecationFields(api) {
-	const [settings, offered] = await Promise.all([
-		get(portal(`/apis/${api.id}/settings`)),
-		getAll(store('/apis?')),
-	]);
+// Returns {fields, save()}, where save resolves to the API's new etag.
+// Other versions of the API come first, and a new deprecation suggests the newest.
+async function deprecationFields(api, again) {
+	const { settings, etag } = api;
+	const offered = await getAll(store('/apis?'));
 	const others = offered.filter(({ id }) => id !== api.id);
 	const versions = others.filter(({ name }) => name === api.title).sort(newestFirst);
 	const options = await Promise.all(
@@ -128,16 +127,19 @@ async function deprecationFields(api) {
 			),
 		],
 		save: () =>
-			ask('PATCH', portal(`/apis/${api.id}/settings`), {
-				sunset: sunset.value,
-				successor: successor.value,
-			}),
+			decide(
+				'PATCH',
+				portal(`/apis/${api.id}/settings`),
+				{ sunset: sunset.value, successor: successor.value },
+				etag,
+				again,
+			),
 	};
 }
 
 function deprecationView(api, again) {
 	const change = async () => {
-		const { fields, save } = await deprecationFields(api);
+		const { fields, save } = await deprecationFields(api, again);
 		return confirmation('Save', [el('h2', {}, `Deprecation of ${apiText(api)}`), fields], () =>
 			save().then(again),
 		);
@@ -171,18 +173,18 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 		({ event, targetState }) =>
 		async () => {
 			const [verb, meaning] = STATES[targetState];
-			const act = () =>
-				ask(
-					'POST',
-					publisher(
-						`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`,
-					),
-					{},
-				).then(again);
+			const path = publisher(
+				`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`,
+			);
+			// A block must work whatever has changed, so it sends no etag.
+			const act = (etag = api.etag) =>
+				decide('POST', path, {}, targetState === 'BLOCKED' ? null : etag, again).then(() =>
+					again(),
+				);
 			if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act();
 			const [affected, deprecation] = await Promise.all([
 				affectedView(api, subscribers),
-				targetState === 'DEPRECATED' ? deprecationFields(api) : null,
+				targetState === 'DEPRECATED' ? deprecationFields(api, again) : null,
 			]);
 			return confirmation(
 				verb,
@@ -193,10 +195,7 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 					deprecation?.fields,
 					affected,
 				],
-				async () => {
-					await deprecation?.save();
-					await act();
-				},
+				async () => act(await deprecation?.save()),
 				stopsCalls({ targetState }) ? 'danger' : '',
 			);
 		};

@@ -1,5 +1,5 @@
 // One API for its publisher: state, access, plans, subscribers, usage, and what a change would break.
-import { form } from './action.js';
+import { decide, form } from './action.js';
 import { el, lazyDetails, select, show, soft, table } from './dom.js';
 import { joinView } from './join.js';
 import { stateViews } from './lifecycle.js';
@@ -17,31 +17,31 @@ const yesterdayOf = (row) => sum(Object.values(row.yesterday));
 
 // ---- access ----
 
-function settingsForm(id, settings, again) {
-	const roles = el('input', { value: settings.audience.roles.join(', '), required: true });
+// Returns {view, update(api)}. update shows the API's present settings.
+function settingsForm(id, again) {
+	const roles = el('input', { required: true });
 	const groups = el('label', {}, 'Groups, separated by commas', roles);
 	const showGroups = () => {
 		groups.hidden = roles.disabled = visibility.value !== 'roles';
 	};
-	const visibility = select(
-		{ onchange: showGroups },
-		[
-			['public', 'Everybody'],
-			['signedIn', 'People who have signed in'],
-			['roles', 'Members of some groups'],
-		],
-		settings.audience.visibility,
-	);
-	const approval = select(
-		{},
-		[
-			['', 'Work at once'],
-			['yes', 'Wait for approval'],
-		],
-		settings.approval ? 'yes' : '',
-	);
-	showGroups();
-	return form(
+	const visibility = select({ onchange: showGroups }, [
+		['public', 'Everybody'],
+		['signedIn', 'People who have signed in'],
+		['roles', 'Members of some groups'],
+	]);
+	const approval = select({}, [
+		['', 'Work at once'],
+		['yes', 'Wait for approval'],
+	]);
+	let shownTag;
+	function update({ settings, etag }) {
+		shownTag = etag;
+		visibility.value = settings.audience.visibility;
+		roles.value = settings.audience.roles.join(', ');
+		approval.value = settings.approval ? 'yes' : '';
+		showGroups();
+	}
+	const view = form(
 		[
 			el('label', {}, 'Visible to', visibility),
 			groups,
@@ -58,15 +58,14 @@ function settingsForm(id, settings, again) {
 							.map((role) => role.trim())
 							.filter(Boolean),
 			};
-			await ask('PATCH', portal(`/apis/${id}/settings`), {
-				audience,
-				approval: approval.value === 'yes',
-			});
+			const settings = { audience, approval: approval.value === 'yes' };
+			await decide('PATCH', portal(`/apis/${id}/settings`), settings, shownTag, again);
 			await again();
 			return el('p', {}, 'Saved. Existing subscriptions stay as they are.');
 		},
 		'row',
 	);
+	return { view, update };
 }
 
 // ---- callers ----
@@ -175,7 +174,7 @@ const compareView = (id) => [
 export async function managePage(main, id) {
 	const who = await requirePublisher();
 	const path = `/apis/${id}`;
-	const settings = await get(portal(`${path}/settings`));
+	const access = settingsForm(id, fill);
 	const [heading, subscribers, state, stop] = Array.from({ length: 4 }, () => el('div', {}));
 	let api;
 	async function fill() {
@@ -187,6 +186,7 @@ export async function managePage(main, id) {
 		const all = items.map(subscriberOf);
 		const views = stateViews(current, lifecycle, all, fill);
 		api = current;
+		access.update(api);
 		show(
 			heading,
 			el(
@@ -233,7 +233,7 @@ export async function managePage(main, id) {
 				content: [
 					join && settingsBox('Import', join),
 					state,
-					settingsBox('Access', settingsForm(id, settings, fill)),
+					settingsBox('Access', access.view),
 					stop,
 				],
 			},

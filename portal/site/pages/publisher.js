@@ -5,9 +5,9 @@ import { el, show, soft, table } from './dom.js';
 import { settingsBox } from './page-tabs.js';
 import { planTitle } from './plans.js';
 import { ask, get, isPublisher, person, portal, Refusal } from './server.js';
-import { decisions, ownerCell, reasonView } from './subscribers.js';
+import { decisions, ownerCell, ownerMarks } from './subscribers.js';
 import { ownerText } from './team.js';
-import { apiText, counted, moment, stateMark } from './words.js';
+import { apiText, counted, moment, reasonView, stateMark } from './words.js';
 
 export async function requirePublisher() {
 	if (!(await isPublisher()))
@@ -91,7 +91,7 @@ function leakedKeyForm() {
 }
 
 export async function publisherPage(main) {
-	await requirePublisher();
+	const who = await requirePublisher();
 	const waiting = el('div', {});
 	const list = el('div', {});
 	const filter = el('input', { type: 'search' });
@@ -111,7 +111,7 @@ export async function publisherPage(main) {
 						['Application', 'Owner', 'API', 'Asks for', 'Action'],
 						requests.map((request) => [
 							request.name,
-							ownerCell(request),
+							[ownerCell(request), ownerMarks(request)],
 							el(
 								'a',
 								{ href: `/devportal/publisher/${request.api.id}/subscribers` },
@@ -121,11 +121,7 @@ export async function publisherPage(main) {
 							el(
 								'div',
 								{ class: 'actions' },
-								decisions(
-									request.api.plans,
-									{ ...request, status: 'ON_HOLD' },
-									fill,
-								),
+								decisions(request.api.plans, request, fill, who),
 							),
 						]),
 					)

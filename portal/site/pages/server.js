@@ -8,8 +8,10 @@ export class Refusal extends Error {
 	}
 }
 
-export async function ask(method, path, body, signal, parse = JSON.parse) {
+// Returns {value, etag}. With an etag, the portal acts only if that state is still the present one.
+export async function exchange(method, path, body, { signal, etag, parse = JSON.parse } = {}) {
 	const headers = { Accept: 'application/json', 'X-Requested-With': 'devportal' };
+	if (etag) headers['If-Match'] = etag;
 	const isJson = body !== undefined && !(body instanceof FormData);
 	if (isJson) headers['Content-Type'] = 'application/json';
 	const response = await fetch(path, {
@@ -36,11 +38,12 @@ export async function ask(method, path, body, signal, parse = JSON.parse) {
 				value?.message ||
 				`The portal answered ${response.status}. Try again.`,
 		);
-	return value;
+	return { value, etag: response.headers.get('ETag') };
 }
 
-export const get = (path, signal) => ask('GET', path, undefined, signal);
-export const getDocument = (path) => ask('GET', path, undefined, undefined, parseJson);
+export const ask = async (...request) => (await exchange(...request)).value;
+export const get = (path, signal) => ask('GET', path, undefined, { signal });
+export const getDocument = (path) => ask('GET', path, undefined, { parse: parseJson });
 export const store = (path) => `/api/am/store/v1${path}`;
 export const portal = (path) => `/api/portal/v1${path}`;
 export const publisher = (path) => `/api/am/publisher/v1${path}`;

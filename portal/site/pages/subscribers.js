@@ -1,12 +1,12 @@
 // The subscribers of an API, as its publisher sees and changes them.
-import { button, confirmation } from './action.js';
+import { button, confirmation, decide } from './action.js';
 import { el, soft, table } from './dom.js';
 import { subscriptionEffects } from './effects.js';
 import { choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField } from './plans.js';
 import { quotaWarning } from './quota.js';
-import { ask, get, isGlobalPublisher, portal, publisher } from './server.js';
+import { get, isGlobalPublisher, portal, publisher } from './server.js';
 import { mailLink, ownerText } from './team.js';
-import { subscriptionMark } from './words.js';
+import { reasonView, subscriptionMark } from './words.js';
 
 export const callerName = (row) =>
 	row.name
@@ -22,14 +22,24 @@ export const ownerCell = ({ owner, contact }) => [
 	mailLink(contact),
 ];
 
-const post = (action, query) =>
-	ask('POST', publisher(`/subscriptions/${action}?${new URLSearchParams(query)}`), {}).then(() =>
-		dispatchEvent(new Event('decision')),
-	);
-const move = (id, plan, reason = '') =>
-	post('change-business-plan', { subscriptionId: id, throttlingPolicy: plan, reason });
+// Marks an owner who is suspended, or whom a publisher has blocked with another application.
+export const ownerMarks = ({ ownerIsBlocked, ownerIsSuspended }) =>
+	[ownerIsBlocked && 'Owner is blocked', ownerIsSuspended && 'Owner is suspended']
+		.filter(Boolean)
+		.map((text) => el('div', {}, el('span', { class: 'mark warn' }, text)));
 
-export const reasonView = (reason) => reason && el('div', { class: 'lines reason' }, reason);
+async function post(action, query, { id, etag }, again) {
+	const path = `/subscriptions/${action}?${new URLSearchParams({ subscriptionId: id, ...query })}`;
+	try {
+		await decide('POST', publisher(path), {}, etag, again);
+	} finally {
+		dispatchEvent(new Event('decision'));
+	}
+	await again();
+}
+
+const move = (subscriber, plan, again, reason = '') =>
+	post('change-business-plan', { throttlingPolicy: plan, reason }, subscriber, again);
 
 function declineButton(question, act) {
 	return button('Decline', () => {
@@ -45,7 +55,8 @@ const blockEffect = (who) =>
 		? 'All its access tokens, and its API keys that cover this API, are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
 		: 'This API refuses its tokens and API keys within 5 seconds, until you unblock it. They keep working at other APIs.';
 
-const blockButton = (verb, question, id, act) =>
+// A block must work whatever has changed, so it sends no etag.
+const blockButton = (verb, question, id, again) =>
 	button(
 		verb,
 		async () => {
@@ -55,7 +66,7 @@ const blockButton = (verb, question, id, act) =>
 			return confirmation(
 				verb,
 				[el('p', {}, question), subscriptionEffects(keys, id)],
-				act,
+				() => post('block-subscription', {}, { id }, again),
 				'danger',
 			);
 		},
@@ -63,69 +74,63 @@ const blockButton = (verb, question, id, act) =>
 	);
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
-export function decisions(
-	plans,
-	{ id, name, owner, status, policy, requestedPolicy, keepsCredentials },
-	again,
-	who,
-) {
-	const decide =
-		(what) =>
-		(reason = '') =>
-			post(`${what}-subscription`, { subscriptionId: id, reason }).then(again);
-	if (requestedPolicy) {
+export function decisions(plans, subscriber, again, who) {
+	const { id, name, owner, status, policy, requestedPolicy, keepsCredentials } = subscriber;
+	const unblock = () => post('unblock-subscription', {}, subscriber, again);
+	if (status === 'UNBLOCKED')
 		return [
-			button('Approve', () => move(id, requestedPolicy).then(again)),
-			declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, (reason) =>
-				move(id, policy, reason).then(again),
+			requestedPolicy && [
+				button('Approve', () => move(subscriber, requestedPolicy, again)),
+				declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, (reason) =>
+					move(subscriber, policy, again, reason),
+				),
+			],
+			blockButton(
+				'Block',
+				`Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`,
+				id,
+				again,
 			),
 		];
-	}
-	if (status === 'UNBLOCKED')
-		return blockButton(
-			'Block',
-			`Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`,
-			id,
-			decide('block'),
-		);
 	if (status === 'ON_HOLD')
 		return [
-			button('Approve', decide('unblock')),
-			declineButton(`Decline the subscription of ${name}?`, decide('block')),
+			button('Approve', unblock),
+			declineButton(`Decline the subscription of ${name}?`, (reason) =>
+				post('block-subscription', { reason }, subscriber, again),
+			),
 		];
 	return [
-		button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock')),
+		button(status === 'REJECTED' ? 'Approve' : 'Unblock', unblock),
 		keepsCredentials &&
 			isGlobalPublisher(who) &&
-			blockButton('Revoke its keys', blockEffect(who), id, decide('block')),
+			blockButton('Revoke its keys', blockEffect(who), id, again),
 	];
 }
 
-const moveButton = (plans, { id, name, policy }, again) =>
-	plans.some((plan) => plan.name !== policy) &&
-	button('Change plan', () =>
-		choosePlan(
-			{
-				heading: `Plan of ${name}`,
-				verb: 'Change plan',
-				plans,
-				current: policy,
-				warningOf: (plan) => quotaWarning(plans, policy, plan),
-				text: 'Its keys and tokens get the plan within 5 seconds.',
-			},
-			(plan) => move(id, plan).then(again),
-		),
+function moveButton(plans, subscriber, again) {
+	const { name, policy } = subscriber;
+	const choice = {
+		heading: `Plan of ${name}`,
+		verb: 'Change plan',
+		plans,
+		current: policy,
+		warningOf: (plan) => quotaWarning(plans, policy, plan),
+		text: 'Its keys and tokens get the plan within 5 seconds.',
+	};
+	return (
+		plans.some((plan) => plan.name !== policy) &&
+		button('Change plan', () => choosePlan(choice, (plan) => move(subscriber, plan, again)))
 	);
+}
 
 // From an item of the publisher's list of subscriptions.
 export const subscriberOf = (item) => ({
+	...item,
 	...item.applicationInfo,
 	id: item.subscriptionId,
 	status: item.subscriptionStatus,
 	policy: item.throttlingPolicy,
 	requestedPolicy: item.requestedThrottlingPolicy,
-	reason: item.reason,
-	keepsCredentials: item.keepsCredentials,
 });
 
 export function subscribersView({ plans }, subscribers, again, who) {
@@ -145,7 +150,7 @@ export function subscribersView({ plans }, subscribers, again, who) {
 				planSummary(plans, subscriber.policy, subscriber.requestedPolicy),
 				reasonView(subscriber.reason),
 			],
-			subscriptionMark(subscriber.status),
+			[subscriptionMark(subscriber.status), ownerMarks(subscriber)],
 			el(
 				'div',
 				{ class: 'actions' },

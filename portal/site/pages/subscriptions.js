@@ -1,12 +1,12 @@
 // The subscriptions of an application, with plan and remaining quota.
-import { button, confirmation } from './action.js';
+import { button, confirmation, decide } from './action.js';
 import { el, table } from './dom.js';
 import { apiNames, subscriptionEffects } from './effects.js';
 import { planSummary } from './plans.js';
 import { quotaView } from './quota.js';
-import { ask, get, portal, store } from './server.js';
+import { get, portal, store } from './server.js';
 import { changeButton } from './upgrade.js';
-import { apiText, stateMark, subscriptionMark } from './words.js';
+import { apiText, reasonView, stateMark, subscriptionMark } from './words.js';
 
 export const apiLink = (api) => el('a', { href: `/devportal/apis/${api.id}` }, apiText(api));
 
@@ -19,7 +19,7 @@ const apiCell = (api) => [
 
 const rowOf = (rows, { api }) => rows?.find((row) => row.api === api.id);
 
-async function unsubscribe({ id, api }, again) {
+async function unsubscribe({ id, api, etag }, again) {
 	const { keys, hasCredentials, obstacle } = await get(portal(`/subscriptions/${id}/keys`));
 	const tokens = hasCredentials
 		? 'All access tokens of the application are revoked. Its secrets stay valid, so programs can fetch new tokens.'
@@ -38,7 +38,7 @@ async function unsubscribe({ id, api }, again) {
 					`API keys cannot be kept for other APIs, because ${obstacle}. Give your programs a key for those APIs alone first.`,
 				),
 		],
-		() => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
+		() => decide('DELETE', store(`/subscriptions/${id}`), undefined, etag, again).then(again),
 		'danger',
 	);
 }
@@ -57,7 +57,7 @@ export function subscriptionsView({ subscriptions, suspensionReason }, rows, aga
 		'Subscriptions',
 		['API', 'Plan', 'Quota left', 'State', 'Action'],
 		subscriptions.map((subscription) => {
-			const { api, policy, requestedPolicy, status } = subscription;
+			const { api, policy, requestedPolicy, status, reason } = subscription;
 			const isEnded = api.state === 'RETIRED';
 			const quota =
 				rows &&
@@ -70,7 +70,7 @@ export function subscriptionsView({ subscriptions, suspensionReason }, rows, aga
 				quota || '–',
 				isEnded || suspensionReason
 					? el('span', { class: 'mark warn' }, isEnded ? 'Ended' : 'Suspended')
-					: subscriptionMark(status),
+					: [subscriptionMark(status), status === 'ON_HOLD' && reasonView(reason)],
 				el(
 					'div',
 					{ class: 'actions' },

@@ -1,5 +1,5 @@
 // The owner of an application, a person or a group, and its contact address.
-import { confirmation, form } from './action.js';
+import { confirmation, decide, form } from './action.js';
 import { el, facts, select, show, soft } from './dom.js';
 import { ask, get, portal, store } from './server.js';
 
@@ -16,7 +16,7 @@ export const createApplication = async (fields) =>
 const teamsOf = (who) =>
 	['anybody', 'customer'].includes(who.role) ? [] : [...new Set(who.groups)].sort();
 const groupOptions = (who) => teamsOf(who).map((group) => [GROUP + group, `Team ${group}`]);
-const contactInput = (value) =>
+const contactInput = (value = '') =>
 	el('input', { type: 'email', value, maxlength: 254, placeholder: 'team@example.com' });
 
 // {labels, read()} for the form of a new application.
@@ -88,7 +88,8 @@ function credentialsField({ owner, suspensionReason }) {
 }
 
 // Administrators may name any group, and any user whom the portal knows.
-export function transferForm({ id, name, owner: present }, who, again) {
+export function transferForm(application, who, again) {
+	const { id, name, owner: present, etag } = application;
 	const isAdmin = who.role === 'admin';
 	if (!isAdmin && (groupOf(present) || !teamsOf(who).length)) return null;
 	const input = isAdmin
@@ -100,7 +101,7 @@ export function transferForm({ id, name, owner: present }, who, again) {
 		async () => {
 			const owner = input.value.trim();
 			const isKnown = teamsOf(who).includes(groupOf(owner)) || (await ownerIsKnown(owner));
-			const credentials = credentialsField(await get(portal(`/applications/${id}`))); // the owner may have been suspended since the page was loaded
+			const credentials = credentialsField(application);
 			return confirmation(
 				'Transfer',
 				[
@@ -130,9 +131,12 @@ export function transferForm({ id, name, owner: present }, who, again) {
 					),
 				],
 				() =>
-					ask(
+					decide(
 						'POST',
 						`/api/am/admin/v0.16/applications/${id}/change-owner?${new URLSearchParams({ owner, keepCredentials: credentials.keeps() })}`,
+						undefined,
+						etag,
+						again,
 					).then(again),
 				'danger',
 			);
@@ -141,28 +145,44 @@ export function transferForm({ id, name, owner: present }, who, again) {
 	);
 }
 
-export const ownerView = (application) =>
+const ownerView = ({ owner }) =>
 	facts([
 		'Owner',
-		groupOf(application.owner)
-			? `Team ${groupOf(application.owner)}: all its members share the keys and the usage.`
-			: application.owner,
+		groupOf(owner)
+			? `Team ${groupOf(owner)}: all its members share the keys and the usage.`
+			: owner,
 	]);
 
-export function contactForm({ id, contact }) {
-	const input = contactInput(contact);
-	return [
-		soft(
-			'Publishers of its APIs see this address, and can write to it before they deprecate one.',
-		),
-		form(
-			el('label', {}, 'Contact', input),
-			'Save',
-			async () => {
-				await ask('PUT', store(`/applications/${id}`), { contact: input.value.trim() });
-				return el('p', {}, 'Saved.');
-			},
-			'row',
-		),
-	];
+// Returns {view, update(application)}. update shows the present owner, name and contact.
+export function detailsForm(id, again) {
+	const owner = el('div', {});
+	const name = el('input', { required: true });
+	const contact = contactInput();
+	let shownTag;
+	async function save() {
+		const details = { name: name.value.trim(), contact: contact.value.trim() };
+		await decide('PUT', store(`/applications/${id}`), details, shownTag, again);
+		await again();
+		return el('p', {}, 'Saved.');
+	}
+	return {
+		view: [
+			owner,
+			soft(
+				'Publishers of its APIs see the contact, and can write to it before they deprecate one.',
+			),
+			form(
+				[el('label', {}, 'Name', name), el('label', {}, 'Contact', contact)],
+				'Save',
+				save,
+				'row',
+			),
+		],
+		update: (application) => {
+			shownTag = application.etag;
+			show(owner, ownerView(application));
+			name.value = application.name;
+			contact.value = application.contact ?? '';
+		},
+	};
 }

@@ -1,9 +1,9 @@
 // From a used-up quota to a larger plan: the request, and the publisher's decision.
-import { button } from './action.js';
+import { button, decide } from './action.js';
 import { el } from './dom.js';
 import { choosePlan, planNamed, planTitle } from './plans.js';
 import { quotaWarning } from './quota.js';
-import { ask, store } from './server.js';
+import { store } from './server.js';
 import { apiText, day, DAY_S, now } from './words.js';
 
 const DECISION_S = 14 * DAY_S; // how long a decision is shown
@@ -20,7 +20,7 @@ const isLarger = ({ limit }, than) =>
 	!limit ||
 	['count', 'cost'].some((measure) => than[measure] && allowsMore(limit, than, measure));
 
-function planDialog({ id, api, policy }, verb, chosen, again, row) {
+function planDialog({ id, api, policy, etag }, verb, chosen, again, row) {
 	return choosePlan(
 		{
 			heading: `Plan for ${apiText(api)}`,
@@ -33,9 +33,13 @@ function planDialog({ id, api, policy }, verb, chosen, again, row) {
 			text: 'Your keys and tokens get the new plan within 5 seconds. Until an approval, the present plan stays.',
 		},
 		(name, reason) =>
-			ask('PUT', store(`/subscriptions/${id}`), { throttlingPolicy: name, reason }).then(
+			decide(
+				'PUT',
+				store(`/subscriptions/${id}`),
+				{ throttlingPolicy: name, reason },
+				etag,
 				again,
-			),
+			).then(again),
 	);
 }
 

@@ -82,6 +82,8 @@ export const subscriptionMark = (status) =>
 		SUBSCRIPTION_STATES[status],
 	);
 
+export const reasonView = (reason) => reason && el('div', { class: 'lines reason' }, reason);
+
 export function stateMark({ state, sunset }) {
 	const words = {
 		CREATED: 'Not published',

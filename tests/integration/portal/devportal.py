@@ -139,7 +139,10 @@ class Person:
 
     def close_dialogs(self) -> None:
         for dialog in reversed(self.driver.find_elements(By.TAG_NAME, "dialog")):
-            self.driver.switch_to.active_element.send_keys(Keys.ESCAPE)
+            if dialog.get_attribute("closedby") == "none":
+                self.click("Done", "dialog//button")
+            else:
+                self.driver.switch_to.active_element.send_keys(Keys.ESCAPE)
             self.wait("the dialog closes", expected_conditions.staleness_of(dialog))
 
     def tab(self, name: str) -> None:
@@ -602,7 +605,7 @@ def assert_no_errors(person: Person) -> None:
         if entry["level"] == "SEVERE"
         and "/auth/me" not in entry["message"]
         and "/apis/unknown" not in entry["message"]
-        and "status of 409" not in entry["message"]
+        and not re.search("status of (409|412)", entry["message"])
     ]
     assert not errors, errors
 

@@ -2,6 +2,7 @@
 import { el, facts, show } from '../dom.js';
 import { hasPlans, planSummary } from '../plans.js';
 import { quotaDays, quotaView } from '../quota.js';
+import { withheldView } from '../scopes.js';
 import { get, portal } from '../server.js';
 import { planNews, suspensionNews } from '../upgrade.js';
 import { callsOf, periodOf, readUsage } from '../usage.js';
@@ -30,7 +31,7 @@ async function readAccess(api, id) {
 		read(DAYS).catch(() => undefined),
 	]);
 	const row = report && rowOf(report);
-	const days = quotaDays(api.plans, subscription?.policy);
+	const days = quotaDays((subscription?.api ?? api).plans, subscription?.policy);
 	return {
 		application,
 		subscription,
@@ -68,9 +69,9 @@ export function accessCard(context) {
 				facts(
 					[
 						'Plan',
-						hasPlans(api.plans) &&
+						hasPlans(subscription.api.plans) &&
 							planSummary(
-								api.plans,
+								subscription.api.plans,
 								subscription.policy,
 								subscription.requestedPolicy,
 							),
@@ -83,7 +84,17 @@ export function accessCard(context) {
 					],
 				),
 		);
-		show(news, subscription && [suspensionNews(application), planNews(subscription)]);
+		const lacksScope = operation?.enforced.scopes?.some((scope) =>
+			subscription?.withheldScopes.includes(scope),
+		);
+		show(
+			news,
+			subscription && [
+				suspensionNews(application),
+				planNews(subscription),
+				lacksScope && withheldView(subscription, context),
+			],
+		);
 	}
 
 	async function load() {

@@ -64,7 +64,7 @@ function scopesTable({ api, outline }) {
 			el(
 				'p',
 				{},
-				'Some operations need a token with a scope, which you name when you request the token. If the publisher restricts a scope to a group, only the applications of its members get it.',
+				'Some operations need a token with a scope, which you name when you request the token. The publisher decides whose applications get each scope.',
 			),
 			table('Scopes', ['Scope', 'Operations'], scopesOf(api).map(row)),
 		]

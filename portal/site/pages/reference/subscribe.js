@@ -4,9 +4,10 @@ import { el, select, show, soft } from '../dom.js';
 import { commandView, keyDialog, kindField, newKeyView } from '../key-dialog.js';
 import { createKey, hasKey, keysOf, keyTitle } from '../key.js';
 import { hasPlans, planNamed, planSelect, reasonField } from '../plans.js';
+import { withheldView } from '../scopes.js';
 import { ask, get, getAll, person, portal, signInLink, store } from '../server.js';
 import { createApplication, groupOf, ownerFields, ownerText } from '../team.js';
-import { apiText, newestFirst, waysText } from '../words.js';
+import { apiText, newestFirst, reasonView, waysText } from '../words.js';
 import { firstCall } from './commands.js';
 import { chosenWay } from './credentials.js';
 
@@ -27,6 +28,8 @@ const kindsFor = (api) =>
 const choiceName = (id) => `application-for-${id}`;
 const subscriptionsTo = (id) => getAll(store(`/subscriptions?apiId=${id}`));
 const readApplication = (id) => get(portal(`/applications/${id}`));
+const subscriptionOf = ({ subscriptions }, api) =>
+	subscriptions.find((each) => each.api.id === api.id);
 const applicationLink = ({ id, name }, tab = '') =>
 	el('a', { href: `/devportal/applications/${id}${tab}` }, name);
 const obstacle = (status) =>
@@ -125,9 +128,7 @@ function subscriptionFields(api, who, own, subscriptions, former) {
 
 // Subscribes the application unless it is subscribed, and returns the subscription's state.
 async function subscribe(api, id, request) {
-	const known = (await readApplication(id)).subscriptions.find(
-		(subscription) => subscription.api.id === api.id,
-	);
+	const known = subscriptionOf(await readApplication(id), api);
 	const { status } =
 		known ??
 		(await ask('POST', store('/subscriptions'), {
@@ -168,6 +169,7 @@ function existingKeyView(context, operation, application, kind, createAnother) {
 				el('code', {}, isSecret ? 'CLIENT_SECRET' : 'API_KEY'),
 				` to your ${noun}.`,
 			),
+			isSecret && withheldView(subscriptionOf(application, context.api), context),
 			call && commandView(call, key),
 			soft(
 				`The portal cannot show the ${noun} again. If you no longer have it, `,
@@ -199,17 +201,23 @@ async function openDialog(context, { operation, wanted }, again) {
 		kindsFor(api),
 		needed === 'token' && api.takesPortalTokens ? 'secret' : undefined,
 	);
-	async function create(id) {
-		const key = await createKey(id, {
+	async function create(application) {
+		const key = await createKey(application.id, {
 			kind: kind.read(),
 			days: DEFAULT_DAYS,
 			apiIds: [api.id],
 		});
-		const { call, content } = newKeyView(key, context.tokenService, context, operation);
+		const { call, ...view } = newKeyView(
+			key,
+			[subscriptionOf(application, api)],
+			context.tokenService,
+			context,
+			operation,
+		);
 		credentials.areInSamples = true;
 		await again().catch(() => null); // the key must be shown in any case
 		return {
-			content,
+			...view,
 			buttons:
 				call?.operation?.url &&
 				!wanted &&
@@ -228,7 +236,8 @@ async function openDialog(context, { operation, wanted }, again) {
 			const id = await fields.application();
 			const status = await subscribe(api, id, fields.request());
 			const application = await readApplication(id); // a key from an earlier subscription covers the new one
-			if (status === 'UNBLOCKED' && !hasKey(application, api, kind.read())) return create(id);
+			if (status === 'UNBLOCKED' && !hasKey(application, api, kind.read()))
+				return create(application);
 			await again();
 			if (status !== 'UNBLOCKED')
 				return {
@@ -242,7 +251,7 @@ async function openDialog(context, { operation, wanted }, again) {
 					],
 				};
 			return existingKeyView(context, operation, application, kind.read(), async () =>
-				showResult(await create(id)),
+				showResult(await create(application)),
 			);
 		},
 	);
@@ -272,14 +281,12 @@ async function readState(api, subscription) {
 				api.approval && ' A publisher approves each subscription.',
 			),
 		};
-	const { status, decision, applicationId } = subscription;
+	const { status, reason, decision, applicationId } = subscription;
 	if (status !== 'UNBLOCKED')
 		return {
 			text: [
 				obstacle(status),
-				status === 'REJECTED' &&
-					decision?.reason &&
-					el('p', { class: 'lines reason' }, decision.reason),
+				reasonView({ ON_HOLD: reason, REJECTED: decision?.reason }[status]),
 			],
 		};
 	const application = await readApplication(applicationId);

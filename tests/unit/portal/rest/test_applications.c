@@ -516,7 +516,8 @@ static void unknown_subscription_is_named_in_the_refusal(void **state)
 	struct answer missing = ask(s, "GET", STORE "/subscriptions/7", NULL);
 
 	assert_int_equal(missing.status, 404);
-	assert_string_equal(missing.description, "there is no subscription \"7\"");
+	assert_string_equal(
+		missing.description, "there is no subscription \"7\": it may have been removed");
 }
 
 static void deleted_application_is_gone(void **state)

@@ -28,7 +28,13 @@ static const char *id_of(struct scene *s, struct answer issued, const char *memb
 
 static int suspend(struct scene *s, const char *body)
 {
-	return ask(s, "POST", SITE "/customers/suspend", body).status;
+	const struct caller before = scene_caller;
+	int status;
+
+	as("pat", ROLE_PUBLISHER);
+	status = ask(s, "POST", SITE "/customers/suspend", body).status;
+	scene_caller = before;
+	return status;
 }
 
 static void list_has_only_changed_plans_and_no_names(void **state)
@@ -89,6 +95,7 @@ static void suspension_outlasts_the_owners_applications(void **state)
 	assert_int_equal(suspend(s, "{'owner':'ann'}"), 400);
 	assert_int_equal(suspend(s, "{'owner':7,'reason':'late'}"), 400);
 	assert_int_equal(suspend(s, "{'owner':'an','reason':'late'}"), 404);
+	assert_int_equal(suspend(s, "{'owner':'pat','reason':'late'}"), 403); /* pat asks */
 	assert_int_equal(suspend(s, "{'owner':'ann','reason':'late'}"), 204);
 	assert_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, ".*")); /* it has no key */
 	assert_non_null(strstr(
