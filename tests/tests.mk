@@ -43,11 +43,12 @@ build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/g
 sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at the portal
 	$(Q)APICTL=$B/bin/apictl tests/integration/portal/keycloak.sh
 
-portal_browser := $(patsubst %,$B/%.log,$(call matching,$(patsubst %,tests/integration/portal/%.sh,visitor first_call plans keys clients customers)))
+portal_browser := $(patsubst %,$B/%.log,$(call matching,$(patsubst %,tests/integration/portal/%.sh,visitor first_call try_it plans decisions keys clients customers)))
 .PHONY: portal-browser $(portal_browser)
-portal-browser: $(portal_browser) ## the portal in Chromium: visitor, first call, plans and teams, keys, customers, samples and a generated client (T=text)
+portal-browser: $(portal_browser) ## the portal in Chromium: visitor, first call, Try it, plans and teams, decisions, keys, customers, samples and a generated client (T=text)
 	$(Q)$(count) -v all=1
 $B/tests/integration/portal/customers.sh.log: | build/tools/keycloak build/tools/smtp
+$B/tests/integration/portal/decisions.sh.log: | build/tools/smtp
 $(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
 	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) hack/check.sh $@ env APICTL=$B/bin/apictl $*
 

@@ -137,8 +137,9 @@ struct txn_fetch {
 	const char *console_user;
 
 	bool done;
-	int status;	  /* 0 if there was no response, and body then has the reason */
-	const char *body; /* never NULL once done */
+	int status;	   /* 0 if there was no response, and body then has the reason */
+	bool is_too_large; /* the status is 0 because the response's body exceeded the limit */
+	const char *body;  /* never NULL once done */
 	size_t body_n;
 	struct vec lines; /* char *, the raw header lines of the response */
 	int took_ms;

@@ -123,6 +123,7 @@ static void send_request(const struct fetcher *x, struct arena *a, struct txn_fe
 		fail(f, "cannot initialize libcurl");
 	} else if (!http_ask(a, http, &q, &r, &err)) {
 		fail(f, arena_dup(a, err.msg));
+		f->is_too_large = r.body.overflow;
 	} else {
 		f->status = (int)r.status;
 		f->body = r.body.ptr;

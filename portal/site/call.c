@@ -142,10 +142,14 @@ static void reply(struct txn *t, const struct txn_fetch *f)
 {
 	struct json *response;
 
+	if (f->is_too_large) {
+		fault_reply(t, 502,
+			"the API has responded, but with more than the 256 kB that this page can show: use the curl command, which has no limit");
+		return;
+	}
 	if (f->status == 0) {
 		fault_reply(t, 502,
-			"no response within the limits of 5 seconds and 256 kB: the backend may be slow or "
-			"down; try the curl command, which has no limits (%s)",
+			"no response within 5 seconds: the backend may be slow or down; try the curl command, which has no limit (%s)",
 			f->body);
 		return;
 	}
@@ -193,7 +197,8 @@ void site_call(struct txn *t)
 			method ? method : "");
 		return;
 	}
-	if (!path || *path != '/' || strlen(path) > MAX_PATH ||
+	/* A call of the base path itself is empty, or has only a query. */
+	if (!path || (*path && *path != '/' && *path != '?') || strlen(path) > MAX_PATH ||
 		!is_plain(path, FIRST_VISIBLE_CHAR)) {
 		fault_reply(t, 400,
 			"path must begin with / and contain no spaces: write a space as %%20");

@@ -113,6 +113,11 @@ export class Credentials extends EventTarget {
 		}
 	}
 
+	// Makes the next get issue a new credential.
+	forget(kind) {
+		delete this.#kept[kind];
+	}
+
 	#issue(kind) {
 		const { id } = this.application;
 		return kind === 'apiKey'

@@ -19,6 +19,7 @@ HOSTILE = (
 # What markup, a link or an image of HOSTILE would have left.
 TRACES = """return [...document.querySelectorAll('body script, main img, main input[type=password], main a, footer a')]
     .filter(e => !e.matches('a[href^="/devportal/"], a[href^="/api/"], a[href^="https://"]')).map(e => e.outerHTML)"""
+ACCEPT = " \\\n  -H 'Accept: application/json, */*'"
 
 
 def create(kind: str, name: str, **members: object) -> None:
@@ -282,11 +283,11 @@ def read_api_with_only_routes(person: Person) -> None:
     person.write("input[name=path]", "a b/%2F{é}#?x=1")
     url = "https://GATEWAY/proxy/api/a%20b/%2F%7B%C3%A9%7D%23?x=1&key="
     person.see(f"GET {url}", ADDRESS)
-    assert person.copy(ADDRESS) == f"curl -k '{url}'\"$API_KEY\""
+    assert person.copy(ADDRESS) == f"curl -k '{url}'\"$API_KEY\"{ACCEPT}"
     person.open("Authentication")
     person.see("the query parameter key", "p")
     assert person.copy("section[@aria-label='With an API key']").endswith(
-        "curl -k 'https://GATEWAY/proxy/api/*?key='\"$API_KEY\""
+        f"curl -k 'https://GATEWAY/proxy/api/*?key='\"$API_KEY\"{ACCEPT}"
     )
     person.click("APIs", "nav/a")
     assert person.see("1 route", "li").text.split() == ["P", "Proxy", "1", "route", "ROUTE", "/api/*", "v1"]

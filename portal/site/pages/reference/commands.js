@@ -1,12 +1,11 @@
 // Complete shell commands, which take a new key to a first response.
 import { el } from '../dom.js';
 import { scopesOf } from '../key.js';
-import { credentialApply, isFromPortal, waysOf } from './credentials.js';
+import { isFromPortal, waysOf } from './credentials.js';
 import { detailsOf } from './document.js';
-import { emptyRequest, operationFields } from './inputs.js';
+import { operationFields, parametersWithoutExample } from './inputs.js';
+import { requestOf } from './message.js';
 import { LANGUAGES, shellQuote } from './samples.js';
-
-const MAX_CANDIDATES = 20; // operations whose inputs are built, to find one that needs no editing
 
 export const keyPlace = ({ name, in: where }) => [
 	where === 'query' ? 'the query parameter ' : 'the header ',
@@ -33,16 +32,23 @@ export function tokenCommand({ url, selfSigned }, scopes, client) {
 		.join('\n');
 }
 
-// Returns {operation, request, way, missing}. missing lists the wildcard of a route, and the path parameters that have no example.
-function callOf(context, operation, kind) {
-	const request = emptyRequest(context, operation);
-	const way = waysOf(operation.enforced).find((way) => way.includes(kind));
-	for (const each of way) credentialApply(request, context.api, operation.enforced, each);
-	for (const field of operationFields(context, operation, detailsOf(context.root, operation))
-		.fields)
-		field.apply(request);
-	return { operation, request, way, missing: request.path.match(/\{[^}]*\}|\*+$/g) ?? [] };
+// Returns what a caller must replace: the wildcard of a route, and the required parameters without an example.
+function placeholdersOf(context, operation) {
+	const details = detailsOf(context.root, operation);
+	const invented = parametersWithoutExample(context, operation, details);
+	const isFilled = (name) =>
+		details.parameters.some(
+			(p) => p.in === 'path' && `{${p.name}}` === name && !invented.includes(p),
+		);
+	return [
+		...(operation.path.match(/\{[^}]*\}|\*+$/g) ?? [])
+			.filter((name) => !isFilled(name))
+			.map((name) => `${name} in the path`),
+		...invented.filter((p) => p.in !== 'path').map(({ name }) => `the value of ${name}`),
+	];
 }
+
+const isDeprecated = ({ written }) => written.deprecated === true;
 
 // Sorts by the first test, then by the second, and so on. Items that pass come first.
 const sortedBy = (items, ...tests) =>
@@ -65,20 +71,20 @@ const accepts = (enforced, kind) =>
 
 // Chooses the GET or HEAD that is most likely to succeed without an edit. Other methods may change
 // data, so they are never suggested.
-function bestCall(context, operations, kind, preferred) {
+function bestOperation(context, operations, preferred) {
 	const reads = operations.filter(({ method }) => ['GET', 'HEAD'].includes(method));
+	const current = reads.filter((operation) => !isDeprecated(operation));
 	const hasBody = ({ method }) => method === 'GET';
 	const needsNothingElse = ({ enforced }) =>
 		!enforced.scopes && !enforced.signIn && !enforced.apiKey?.required;
 	const candidates = sortedBy(
-		reads,
+		current.length ? current : reads,
 		hasBody,
 		needsNothingElse,
 		(operation) => operation === preferred,
 		({ path }) => !/[{*]/.test(path),
 	);
-	const calls = candidates.slice(0, MAX_CANDIDATES).map((each) => callOf(context, each, kind));
-	return sortedBy(calls, (call) => !call.missing.length)[0];
+	return candidates.find((each) => !placeholdersOf(context, each).length) ?? candidates[0];
 }
 
 // Says where the credential belongs, and links to the reference. The link opens another tab,
@@ -114,16 +120,25 @@ export function firstCall(context, key, preferred) {
 		kind === 'token'
 			? tokenCommand(context.tokenService, scopesOf(context.api), key)
 			: key.apiKey && `export API_KEY=${shellQuote(key.apiKey)}`;
-	const call = bestCall(context, accepting, kind, preferred);
-	if (!call) return { command: setup, advice: adviceView(context, accepting[0], kind) };
-	const { operation, request, way, missing } = call;
+	const operation = bestOperation(context, accepting, preferred);
+	if (!operation) return { command: setup, advice: adviceView(context, accepting[0], kind) };
+	const way = waysOf(operation.enforced).find((way) => way.includes(kind));
+	const { fields } = operationFields(context, operation, detailsOf(context.root, operation));
+	const request = requestOf(
+		context,
+		operation,
+		fields,
+		way.map((each) => [each]),
+	);
+	const placeholders = placeholdersOf(context, operation);
 	const command = [setup, LANGUAGES.curl(request)].filter(Boolean).join('\n');
 	return {
 		operation,
 		command,
 		remarks: [
-			missing.length > 0 &&
-				`Replace ${new Intl.ListFormat('en').format(missing)} in the path first.`,
+			placeholders.length > 0 &&
+				`Replace ${new Intl.ListFormat('en').format(placeholders)} first.`,
+			isDeprecated(operation) && 'This operation is deprecated.',
 			way.length > 1 &&
 				`This operation needs ${kind === 'apiKey' ? 'a second credential' : 'an API key'} as well.`,
 			kind === 'apiKey' &&

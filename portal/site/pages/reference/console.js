@@ -1,12 +1,12 @@
 // “Try it”: a wide panel with the request beside its response. Calls go through the portal, because browsers may not call the gateway from here.
 import { guarded } from '../action.js';
-import { copyButton, dialog, el, show, soft } from '../dom.js';
+import { copyButton, dialog, el, show } from '../dom.js';
 import { ask, portal } from '../server.js';
 import { methodMark, operationName, pathName } from '../words.js';
-import { chosenWay, credentialApply, credentialField } from './credentials.js';
-import { emptyRequest } from './inputs.js';
-import { headerOf, responseView } from './response.js';
-import { LANGUAGES, urlOf } from './samples.js';
+import { chosenWay, credentialField } from './credentials.js';
+import { requestOf, targetOf, urlOf } from './message.js';
+import { mayBeRefusal, responseView } from './response.js';
+import { hasUsualHeader, headersOf, LANGUAGES } from './samples.js';
 
 const MAX_BODY = 1_400_000; // bytes: the portal takes 2 MiB of JSON, which has the body in base64
 const MAX_OPEN_OPTIONAL = 5; // more optional parameters begin folded
@@ -15,33 +15,39 @@ const MAX_OPEN_OPTIONAL = 5; // more optional parameters begin folded
 
 const base64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
-// {type, bytes}, encoded by the browser.
-async function encode({ type, text, file, form: fields }) {
-	const data = fields && (type.startsWith('multipart/') ? new FormData() : new URLSearchParams());
-	for (const [name, value] of fields ?? []) data.append(name, value);
-	const message = new Response(data ?? file ?? text);
-	return {
-		type: data ? message.headers.get('Content-Type') : type,
-		bytes: new Uint8Array(await message.arrayBuffer()),
-	};
+// FormData cannot give a type to a part that is no file, so the parts are written here.
+function multipartOf(parts) {
+	const boundary = `portal-${crypto.randomUUID()}`;
+	const quoted = (name) => `"${name.replace(/["\r\n]/g, encodeURIComponent)}"`;
+	const piecesOf = ({ name, type, text, file }) => [
+		`--${boundary}\r\nContent-Disposition: form-data; name=${quoted(name)}`,
+		file ? `; filename=${quoted(file.name)}` : '',
+		type ? `\r\nContent-Type: ${type}` : '',
+		'\r\n\r\n',
+		file ?? text,
+		'\r\n',
+	];
+	return new Blob([...parts.flatMap(piecesOf), `--${boundary}--\r\n`], {
+		type: `multipart/form-data; boundary=${boundary}`,
+	});
 }
 
-// With JSON accepted, the gateway's own errors have a code, by which the page recognizes them.
-async function send(api, { method, path, query, headers: given, basic, body }) {
-	const headers = Object.fromEntries(given);
-	const content = body && (await encode(body));
-	if (content?.bytes.length > MAX_BODY)
+async function send(api, request) {
+	const { method, basic, body } = request;
+	const headers = Object.fromEntries(request.headers);
+	const content =
+		body && (body.parts ? multipartOf(body.parts) : new Blob([body.file ?? body.text]));
+	if (content?.size > MAX_BODY)
 		throw new Error('The console sends up to 1.4 MB. For a larger body, copy the sample.');
-	if (content) headers['Content-Type'] = content.type;
+	if (body?.parts) headers['Content-Type'] = content.type;
 	if (basic)
 		headers[basic.header] =
 			`Basic ${base64(new TextEncoder().encode(`${basic.user}:${basic.password}`))}`;
-	if (!headerOf({ headers: given }, 'accept')) headers.Accept = 'application/json, */*';
 	return ask('POST', portal(`/apis/${api.id}/call`), {
 		method,
-		path: query.length ? `${path}?${new URLSearchParams(query)}` : path,
+		path: targetOf(request),
 		headers,
-		bodyBase64: content ? base64(content.bytes) : undefined,
+		bodyBase64: content && base64(new Uint8Array(await content.arrayBuffer())),
 	});
 }
 
@@ -64,40 +70,59 @@ function parametersView(parameters) {
 	);
 }
 
+// Returns the headers of a request whose credentials are variables, including those that each client writes itself.
+const headersText = (request) =>
+	[
+		...headersOf(request).map(
+			([name, value]) => `${name}: ${value.variable ? `${value.prefix}…` : value}`,
+		),
+		hasUsualHeader(request.basic) && 'Authorization: Basic …',
+		request.body?.parts && 'Content-Type: multipart/form-data; boundary=…',
+	]
+		.filter(Boolean)
+		.join('\n');
+
 // Returns a function that opens the panel, and resolves when it closes. The inputs and the last response are kept in between.
 // inputs is the result of operationFields. A route has no method, because its inputs choose one.
-export function consoleOf(context, operation, { fields, parameters, body }) {
+export function consoleOf(context, operation, { fields, parameters, body, headers }) {
 	const credential = credentialField(context, operation.enforced);
 	const outcome = el('div', { class: 'result', 'aria-live': 'polite' });
 	const choice = el('span', {});
 	const sendButton = el('button', { class: 'main' }, 'Send');
 	const address = el('span', { class: 'url' });
-	async function readRequest() {
-		const request = emptyRequest(context, operation);
-		await credential?.apply(request);
-		for (const field of fields) field.apply(request);
-		return request;
-	}
+	const sentHeaders = el('pre', { class: 'headers' });
+	const readRequest = async () =>
+		requestOf(context, operation, fields, (await credential?.read()) ?? []);
 	// Returns the request with variables in place of its credentials.
-	function readDraft() {
-		const { enforced } = operation;
-		const request = emptyRequest(context, operation);
-		for (const kind of chosenWay(context, enforced))
-			credentialApply(request, context.api, enforced, kind);
-		for (const field of fields) field.apply(request);
-		return request;
-	}
-	function showAddress() {
+	const readDraft = () =>
+		requestOf(
+			context,
+			operation,
+			fields,
+			chosenWay(context, operation.enforced).map((kind) => [kind]),
+		);
+	function showRequest() {
 		const request = readDraft();
 		const [url, secret] = urlOf(request);
 		show(address, methodMark(request.method), ' ', pathName(secret ? `${url}…` : url));
+		show(sentHeaders, headersText(request));
 	}
 	// A caller without a credential gets a command that reads it from the environment.
 	const readCommand = async () => LANGUAGES.curl(await readRequest().catch(readDraft));
 	async function submit() {
 		const subscription = await context.access.subscription();
 		const request = await readRequest();
-		const response = await send(context.api, request);
+		const automatic = credential?.automaticKinds() ?? [];
+		let response = await send(context.api, request);
+		// The page's own credential may have been revoked since it was issued.
+		if (
+			response.status === 401 &&
+			automatic.length &&
+			mayBeRefusal(response, request, context.api)
+		) {
+			for (const kind of automatic) context.credentials.forget(kind);
+			response = await send(context.api, await readRequest());
+		}
 		context.access.refresh();
 		return responseView(context, operation, request, response, subscription);
 	}
@@ -130,7 +155,9 @@ export function consoleOf(context, operation, { fields, parameters, body }) {
 				credential?.view,
 				parametersView(parameters),
 				body && [el('div', { class: 'heading' }, el('h3', {}, 'Body'), choice), body.view],
-				!credential && !fields.length && soft('This operation has no inputs.'),
+				el('h3', {}, 'Headers'),
+				sentHeaders,
+				headers.view,
 				!operation.enforced.mock &&
 					el(
 						'p',
@@ -158,15 +185,15 @@ export function consoleOf(context, operation, { fields, parameters, body }) {
 		outcome.firstChild?.firstChild?.scrollIntoView?.({ block: 'nearest' }),
 	).observe(outcome, { childList: true });
 	// The buttons that choose the credential send no other event than a click.
-	for (const type of ['input', 'change', 'click']) panel.addEventListener(type, showAddress);
+	for (const type of ['input', 'change', 'click']) panel.addEventListener(type, showRequest);
 	context.credentials.addEventListener('change', () => {
 		credential?.refresh();
-		showAddress();
+		showRequest();
 	});
 
 	return () => {
 		credential?.refresh();
-		showAddress();
+		showRequest();
 		show(choice, body?.choice());
 		const element = dialog('Try it', { class: 'console' }, panel);
 		(panel.querySelector(':is(input, select, textarea):invalid') ?? sendButton).focus();

@@ -4,8 +4,6 @@ import { hasKey, takesTokens } from '../key.js';
 
 export const KIND_NAMES = { apiKey: 'API key', token: 'Access token', basic: 'Password' };
 
-const VARIABLES = { apiKey: 'API_KEY', token: 'TOKEN' };
-
 // Returns the operation's alternatives, with the API key first. Each is a list of the kinds that must be sent together.
 export function waysOf({ security, apiKey }) {
 	const others = [takesTokens(security) && 'token', security.includes('basic') && 'basic'].filter(
@@ -30,20 +28,6 @@ export function chosenWay({ api, credentials: { application, chosenKind } }, enf
 		enforced.apiKey?.consumersOnly ||
 		(application && !hasKey(application, api, 'apiKey'));
 	return wayOf(chosenKind) ?? (prefersToken ? wayOf('token') : null) ?? ways[0] ?? [];
-}
-
-// Adds a credential to a request of samples.js. Without a value, the samples read it from the environment.
-export function credentialApply(request, api, { apiKey }, kind, value) {
-	if (kind === 'basic') {
-		request.basic = { header: api.authHeader, ...value };
-		return;
-	}
-	const prefix = kind === 'token' ? 'Bearer ' : '';
-	const { name, in: where } = kind === 'token' ? { name: api.authHeader } : apiKey;
-	request[where === 'query' ? 'query' : 'headers'].push([
-		name,
-		value ? prefix + value : { prefix, variable: VARIABLES[kind] },
-	]);
 }
 
 // Returns the buttons that choose among the operation's alternatives, or null if there is no choice. The choice applies to the whole API.
@@ -129,17 +113,19 @@ function secretInput({ credentials, access }, enforced, kind) {
 		];
 	}
 	async function read() {
-		if (input.value.trim()) return input.value.trim();
+		if (!isAutomatic()) return input.value.trim();
 		if (!canIssue())
 			throw new Error(
 				`This call needs a key and an active subscription. Press “Get a key”, or paste your own ${noun}.`,
 			);
 		return (await credentials.get(kind)).text;
 	}
-	return { view, read };
+	const isAutomatic = () => !input.value.trim();
+	return { view, read, isAutomatic };
 }
 
-// Returns {view, refresh(), apply(request)}, or null for an operation that needs no credentials. apply is asynchronous.
+// Returns {view, refresh(), read(), automaticKinds()}, or null for an operation that needs no credentials.
+// read resolves to the credentials for requestOf.
 export function credentialField(context, enforced) {
 	if (!waysOf(enforced).length) return null;
 	const inputs = {
@@ -170,9 +156,11 @@ export function credentialField(context, enforced) {
 	return {
 		view,
 		refresh,
-		apply: async (request) => {
-			for (const kind of chosenWay(context, enforced))
-				credentialApply(request, context.api, enforced, kind, await inputs[kind].read());
-		},
+		read: () =>
+			Promise.all(
+				chosenWay(context, enforced).map(async (kind) => [kind, await inputs[kind].read()]),
+			),
+		automaticKinds: () =>
+			chosenWay(context, enforced).filter((kind) => inputs[kind].isAutomatic?.()),
 	};
 }

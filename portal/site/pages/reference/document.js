@@ -89,7 +89,7 @@ export const isJson = (type) => /json/i.test(type);
 
 // ---- operations ----
 
-// [{type, schema, examples: [{name, description, value}]}], JSON first.
+// [{type, schema, encoding, examples: [{name, description, value}]}], JSON first.
 function contentOf(root, content) {
 	return entries(content)
 		.map(([type, written]) => {
@@ -108,6 +108,7 @@ function contentOf(root, content) {
 			return {
 				type,
 				schema: media.schema ?? media.itemSchema,
+				encoding: object(media.encoding),
 				examples: [...named, { name: 'Example', value: media.example }].filter(
 					({ value }) => value !== undefined,
 				),
@@ -136,35 +137,37 @@ function swaggerBody(root, operation, parameters) {
 		consumes.includes('multipart/form-data') || fields.some(isFile)
 			? 'multipart/form-data'
 			: 'application/x-www-form-urlencoded';
-	return {
-		content: swaggerContent([type], {
-			properties: Object.fromEntries(fields.map((field) => [field.name, field])),
-			required: fields.filter((field) => field.required).map((field) => field.name),
-		}),
+	const byName = (of) => Object.fromEntries(fields.map((field) => [field.name, of(field)]));
+	const schema = {
+		properties: byName((field) => field),
+		required: fields.filter((field) => field.required).map((field) => field.name),
 	};
+	return { content: { [type]: { schema, encoding: byName((field) => styleOf(root, field)) } } };
 }
 
-// Swagger 2 has the type in the parameter itself.
+// Returns {style, explode}, with their defaults.
+function styleOf(root, field) {
+	const usual = ['path', 'header'].includes(field.in) ? 'simple' : 'form';
+	const style = root.swagger ? (field.collectionFormat ?? 'csv') : (field.style ?? usual);
+	return { style, explode: field.explode ?? ['form', 'multi'].includes(style) };
+}
+
+// Swagger 2 has the type in the parameter itself. A parameter with `content` gets a mediaType, and has no style of its own.
 function parameterOf(root, parameter) {
+	const [media] = contentOf(root, parameter.content);
 	const schema = parameter.schema ??
-		contentOf(root, parameter.content)[0]?.schema ?? {
-			...parameter,
-			$ref: undefined,
-			required: undefined,
-		};
+		media?.schema ?? { ...parameter, $ref: undefined, required: undefined };
 	const example =
 		parameter.example ??
 		parameter['x-example'] ??
-		resolve(root, entries(parameter.examples)[0]?.[1]).value;
-	const style = root.swagger
-		? (parameter.collectionFormat ?? 'csv')
-		: (parameter.style ?? 'form');
+		resolve(root, entries(parameter.examples)[0]?.[1]).value ??
+		media?.examples[0]?.value;
 	return {
 		...parameter,
 		schema,
 		example,
-		style,
-		explode: parameter.explode ?? ['form', 'multi'].includes(style),
+		mediaType: media?.type,
+		...styleOf(root, media ? { in: parameter.in } : parameter),
 	};
 }
 

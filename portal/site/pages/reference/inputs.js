@@ -1,14 +1,24 @@
-// The inputs of the console. Each field is {view, apply(request)}, and adds its part to the request that samples.js describes.
+// The inputs of the console. Each field is {view, apply(request)}, and adds its part to the request of message.js.
 import { el, select, show } from '../dom.js';
 import { jsonText, parseJson } from '../json.js';
-import { entries, flatten, isFile, isJson, isObject, list, typeOf } from './document.js';
+import {
+	entries,
+	flatten,
+	isFile,
+	isJson,
+	isObject,
+	list,
+	object,
+	text,
+	typeOf,
+} from './document.js';
 import { examplesOf, givenValue, isHidden, valueOf } from './example.js';
+import { bodySet, headerSet } from './message.js';
+import { encodedPairs, pairsOf, scalarText, textOf } from './styles.js';
 
-const SEPARATORS = new Map(
-	Object.entries({ ssv: ' ', spaceDelimited: ' ', pipes: '|', pipeDelimited: '|', tsv: '\t' }),
-);
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 
+const unescaped = (value) => value;
 const asText = (value) =>
 	value == null
 		? ''
@@ -20,7 +30,17 @@ const asText = (value) =>
 export const labelled = (name, hint, input) =>
 	el('label', {}, el('span', {}, name, ' ', el('span', { class: 'soft' }, hint)), input);
 
-// {input, values()}: a control for the schema's type, and the texts or files that it holds.
+// Reads what was typed for a schema. Text that is not the expected JSON is sent as it is, so that the gateway names the fault.
+function typedValue(typed, isArray, type) {
+	if (!isArray) return (type === 'object' && parseJson(typed)) || typed;
+	if (type === 'object') return parseJson(`[${typed}]`)?.flat() ?? [typed];
+	return typed
+		.split(',')
+		.map((item) => item.trim())
+		.filter(Boolean);
+}
+
+// Returns {input, read()} for the schema's type. read returns a text, a file, an object or a list of these, or undefined if the input is empty.
 function control(root, schema, { required, value, example }) {
 	const isArray = typeOf(schema) === 'array';
 	const item = isArray ? flatten(root, schema.items) : schema;
@@ -28,12 +48,13 @@ function control(root, schema, { required, value, example }) {
 	const choices = list(item.enum).length
 		? item.enum.map(asText)
 		: type === 'boolean' && ['true', 'false'];
+	const chosen = (values) => (isArray && values.length ? values : values[0]);
 	if (isFile(item)) {
 		const input = el('input', { type: 'file', required, multiple: isArray });
 		return {
 			input,
-			values: () =>
-				input.files.length || !required ? [...input.files] : [new File([], 'FILE')],
+			read: () =>
+				chosen(input.files.length || !required ? [...input.files] : [new File([], 'FILE')]),
 		};
 	}
 	if (choices) {
@@ -47,7 +68,12 @@ function control(root, schema, { required, value, example }) {
 		);
 		return {
 			input,
-			values: () => [...input.selectedOptions].map((option) => option.value).filter(Boolean),
+			read: () =>
+				chosen(
+					[...input.selectedOptions]
+						.filter(({ value }) => value)
+						.map(({ value }) => typedValue(value, false, type)),
+				),
 		};
 	}
 	const kind = isArray
@@ -71,92 +97,159 @@ function control(root, schema, { required, value, example }) {
 	});
 	return {
 		input,
-		values: () =>
-			(isArray && type !== 'object'
-				? input.value.split(',').map((part) => part.trim())
-				: [input.value]
-			).filter(Boolean),
+		read: () => (input.value ? typedValue(input.value, isArray, type) : undefined),
 	};
 }
 
 // ---- parameters ----
 
-function queryPairs({ name, style, explode }, schema, values) {
-	const members = typeOf(schema) === 'object' && parseJson(values[0]);
-	if (isObject(members) && (explode || style === 'deepObject'))
-		return entries(members).map(([key, value]) => [
-			style === 'deepObject' ? `${name}[${key}]` : key,
-			asText(value),
-		]);
-	return explode
-		? values.map((value) => [name, value])
-		: [[name, values.join(SEPARATORS.get(style) ?? ',')]];
+const isRequired = (parameter) => parameter.required === true || parameter.in === 'path';
+
+function exampleOf(root, parameter) {
+	const schema = flatten(root, parameter.schema);
+	const item = givenValue(flatten(root, schema.items));
+	return parameter.example ?? givenValue(schema) ?? (item === undefined ? undefined : [item]);
+}
+
+// The portal does not forward cookies. Credentials and the body have fields of their own.
+function hasField({ api }, { enforced: { apiKey } }, { name, in: where }) {
+	if (where === 'query') return apiKey?.in !== 'query' || apiKey.name !== name;
+	if (where !== 'header') return ['path', 'querystring'].includes(where);
+	const reserved = ['Content-Type', api.authHeader, apiKey?.in !== 'query' && apiKey?.name];
+	return (
+		HEADER_NAME.test(name) &&
+		!reserved.some((other) => text(other).toLowerCase() === name.toLowerCase())
+	);
+}
+
+// Returns the required parameters for which the document has no example.
+export const parametersWithoutExample = (context, operation, { parameters }) =>
+	parameters.filter(
+		(parameter) =>
+			isRequired(parameter) &&
+			hasField(context, operation, parameter) &&
+			exampleOf(context.root, parameter) === undefined,
+	);
+
+function parameterApply(request, parameter, value) {
+	const { name, in: where } = parameter;
+	if (where === 'header') headerSet(request, name, textOf(parameter, value, unescaped));
+	else if (where === 'path')
+		request.path = request.path.replaceAll(`{${name}}`, () =>
+			textOf(parameter, value, encodeURIComponent),
+		);
+	else if (where === 'querystring' && !isObject(value))
+		request.query.push(encodeURIComponent(value));
+	else request.query.push(...encodedPairs(parameter, value));
 }
 
 // An invented id would only give a 404, so a path parameter without an example stays empty.
 function parameterField(root, parameter) {
-	const schema = flatten(root, parameter.schema);
-	const required = parameter.required === true || parameter.in === 'path';
-	const example = parameter.example ?? givenValue(schema);
-	const value = required
-		? (example ?? (parameter.in === 'path' ? '' : valueOf(root, parameter.schema)))
-		: '';
-	const { input, values } = control(root, schema, { required, value, example });
+	const required = isRequired(parameter);
+	const isJsonText = isJson(parameter.mediaType ?? '');
+	const shown = (value) => (isJsonText && value !== undefined ? jsonText(value) : value);
+	const example = exampleOf(root, parameter);
+	const invented = parameter.in === 'path' ? undefined : valueOf(root, parameter.schema);
+	const { input, read } = control(root, isJsonText ? {} : flatten(root, parameter.schema), {
+		required,
+		value: required ? shown(example ?? invented) : '',
+		example: shown(example),
+	});
 	return {
 		required,
-		view: labelled(parameter.name, parameter.in, input),
+		view: labelled(parameter.name, isJsonText ? `${parameter.in}, JSON` : parameter.in, input),
+		apply: (request) => read() !== undefined && parameterApply(request, parameter, read()),
+	};
+}
+
+// Returns the field for headers that the document does not declare.
+export function headersField() {
+	const read = () =>
+		input.value
+			.split('\n')
+			.filter((line) => line.trim())
+			.map((line) => line.match(/^\s*([^:]*?)\s*:\s*(\S.*?)\s*$/)?.slice(1));
+	const isValid = (header) => header && HEADER_NAME.test(header[0]);
+	const input = el('textarea', {
+		name: 'headers',
+		rows: 2,
+		spellcheck: 'false',
+		oninput: () =>
+			input.setCustomValidity(
+				read().every(isValid) ? '' : 'Write each header as Name: value.',
+			),
+	});
+	return {
+		view: labelled('Add headers', 'Name: value, one on each line', input),
 		apply: (request) => {
-			if (!values().length) return;
-			if (parameter.in === 'path')
-				request.path = request.path.replaceAll(`{${parameter.name}}`, () =>
-					values().map(encodeURIComponent).join(','),
-				);
-			else if (parameter.in.startsWith('query'))
-				request.query.push(...queryPairs(parameter, schema, values()));
-			else request.headers.push([parameter.name, values().join(',')]);
+			for (const [name, value] of read().filter(isValid)) headerSet(request, name, value);
 		},
 	};
 }
 
-// The portal does not forward cookies. Credentials and the body have fields of their own.
-function parameterFields({ root, api }, { enforced }, parameters) {
-	const reserved = ['content-type', api.authHeader, enforced.apiKey?.name].map((name) =>
-		name?.toLowerCase(),
-	);
-	return parameters
-		.filter(
-			({ name, in: where }) =>
-				(['path', 'query', 'querystring'].includes(where) ||
-					(where === 'header' && HEADER_NAME.test(name))) &&
-				!reserved.includes(name.toLowerCase()),
-		)
-		.map((parameter) => parameterField(root, parameter));
-}
-
 // ---- the body ----
 
-function formBody(root, type, schema, example) {
-	const fields = entries(schema.properties)
+// Returns the field for styles.js, or null if the encoding names no style. A list is then repeated, and an object is sent as JSON.
+function styledField(name, { style, explode, allowReserved }) {
+	if ((style ?? explode ?? allowReserved) === undefined) return null;
+	return { name, style, explode: explode ?? (style ?? 'form') === 'form', allowReserved };
+}
+
+const formPairs = (name, encoding, value) =>
+	styledField(name, encoding)
+		? encodedPairs(styledField(name, encoding), value)
+		: encodedPairs({ name, explode: true }, [value].flat());
+
+// A file keeps its own type if the encoding may allow it.
+function partType({ contentType }, own) {
+	const allowed = text(contentType).match(/[\w.+*-]+\/[\w.+*-]+/g) ?? ['*/*'];
+	const exact = allowed.filter((type) => !type.includes('*'));
+	return own && (exact.includes(own) || exact.length < allowed.length) ? own : exact[0];
+}
+
+function formParts(name, encoding, value) {
+	const items = [value].flat();
+	if (items[0] instanceof File)
+		return items.map((file) => ({
+			name,
+			type: partType(encoding, file.type) ?? 'application/octet-stream',
+			file,
+		}));
+	if (styledField(name, encoding))
+		return pairsOf(styledField(name, encoding), value, unescaped).map(([name, text]) => ({
+			name,
+			text,
+		}));
+	return items.map((item) => ({
+		name,
+		type: partType(encoding, isObject(item) && 'application/json'),
+		text: scalarText(item),
+	}));
+}
+
+function formBody(root, type, { properties, required: needed }, encodings, example) {
+	const fields = entries(properties)
 		.map(([name, property]) => [name, flatten(root, property)])
 		.filter(([, property]) => !isHidden(property, 'request'))
 		.map(([name, property]) => {
-			const required = list(schema.required).includes(name);
-			const given = example?.value?.[name];
+			const required = list(needed).includes(name);
+			const value = required ? example?.value?.[name] : '';
 			return {
 				name,
-				...control(root, property, {
-					required,
-					value: required ? given : '',
-					example: givenValue(property),
-				}),
+				...control(root, property, { required, value, example: givenValue(property) }),
 			};
 		});
+	const encode = (encoder) =>
+		fields
+			.filter(({ read }) => read() !== undefined)
+			.flatMap(({ name, read }) => encoder(name, object(encodings[name]), read()));
 	return {
 		view: fields.map(({ name, input }) => labelled(name, 'form', input)),
-		body: () => ({
-			type,
-			form: fields.flatMap(({ name, values }) => values().map((value) => [name, value])),
-		}),
+		type,
+		read: () =>
+			type.startsWith('multipart/')
+				? { parts: encode(formParts) }
+				: { text: encode(formPairs).join('&') },
 	};
 }
 
@@ -180,10 +273,12 @@ function textBody(type, example) {
 	);
 	return {
 		view: [labelled('Content', type, input), problem],
-		body: () => input.value && { type, text: input.value },
+		type,
+		read: () => ({ text: input.value }),
 	};
 }
 
+// Returns {view, type, read()}, where read returns the body of a request.
 function mediaBody(root, media, example) {
 	const schema = flatten(root, media.schema);
 	const type = media.type.includes('*')
@@ -193,11 +288,11 @@ function mediaBody(root, media, example) {
 		/^(multipart\/form-data|application\/x-www-form-urlencoded)/.test(type) &&
 		entries(schema.properties).length
 	)
-		return formBody(root, type, schema, example);
+		return formBody(root, type, schema, media.encoding, example);
 	if (!isFile(schema) && !/^(image|audio|video)\/|octet-stream|pdf|zip/.test(type))
 		return textBody(type, example);
-	const { input, values } = control(root, { type: 'file' }, { required: true });
-	return { view: labelled('File', type, input), body: () => ({ type, file: values()[0] }) };
+	const { input, read } = control(root, { type: 'file' }, { required: true });
+	return { view: labelled('File', type, input), type, read: () => ({ file: read() }) };
 }
 
 // choice() returns a control that selects among the media types and their named examples, or null if there is only one.
@@ -225,9 +320,7 @@ function bodyField(root, { content }) {
 	return {
 		view,
 		required: true,
-		apply: (request) => {
-			request.body = current.body();
-		},
+		apply: (request) => bodySet(request, current.type, current.read()),
 		choice: () =>
 			options.length > 1
 				? select(
@@ -244,20 +337,14 @@ function bodyField(root, { content }) {
 
 // ---- all of them ----
 
-export const emptyRequest = ({ api, address }, { method, path }) => ({
-	method,
-	address,
-	path,
-	query: [],
-	headers: [],
-	insecure: api.selfSigned,
-});
-
-// Returns {parameters, body, fields}. fields has both the parameters and the body, which may be null.
+// Returns {parameters, body, headers, fields}. fields has all of the others, and body may be null.
 export function operationFields(context, operation, details) {
-	const parameters = parameterFields(context, operation, details.parameters);
+	const parameters = details.parameters
+		.filter((parameter) => hasField(context, operation, parameter))
+		.map((parameter) => parameterField(context.root, parameter));
 	const body = ['GET', 'HEAD'].includes(operation.method)
 		? null
 		: bodyField(context.root, details.body);
-	return { parameters, body, fields: body ? [...parameters, body] : parameters };
+	const headers = headersField();
+	return { parameters, body, headers, fields: [...parameters, body, headers].filter(Boolean) };
 }

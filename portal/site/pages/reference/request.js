@@ -5,8 +5,9 @@ import { copyButton, el, lazyDetails, show, tabs } from '../dom.js';
 import { moment } from '../words.js';
 import { tokenCommand } from './commands.js';
 import { consoleOf } from './console.js';
-import { chosenWay, credentialApply, credentialSwitch, isFromPortal } from './credentials.js';
-import { emptyRequest, operationFields } from './inputs.js';
+import { chosenWay, credentialSwitch, isFromPortal } from './credentials.js';
+import { operationFields } from './inputs.js';
+import { requestOf } from './message.js';
 import { LANGUAGES, withComment } from './samples.js';
 
 const NOUNS = { apiKey: 'API key', token: 'access token' };
@@ -33,10 +34,11 @@ const issuableKinds = (context, enforced) =>
 
 // Returns the sample's text. secrets maps kinds to short-lived credentials. Other credentials come from the environment.
 function sampleOf(context, operation, fields, secrets) {
-	const request = emptyRequest(context, operation);
-	for (const kind of chosenWay(context, operation.enforced))
-		credentialApply(request, context.api, operation.enforced, kind, secrets.get(kind)?.text);
-	for (const field of fields) field.apply(request);
+	const credentials = chosenWay(context, operation.enforced).map((kind) => [
+		kind,
+		secrets.get(kind)?.text,
+	]);
+	const request = requestOf(context, operation, fields, credentials);
 	return [...secrets].reduce(
 		(code, [kind, { expires }]) =>
 			withComment(language, `This ${NOUNS[kind]} expires on ${moment(expires)}.`, code),

@@ -8,12 +8,10 @@ import { PLAN_LIMIT_REACHED, upgradeView } from '../upgrade.js';
 import { share } from '../usage.js';
 import { counted, statusMark } from '../words.js';
 import { isJson } from './document.js';
+import { headerOf } from './message.js';
 
 const ADDRESS_REFUSED = 900805;
 const FILE_TYPE = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/;
-
-export const headerOf = ({ headers }, wanted) =>
-	headers.find(([name]) => name.toLowerCase() === wanted)?.[1];
 
 // The code of an error that the gateway generated, in each of its formats (docs/reference/faults.md). Otherwise 0.
 function faultCode(status, json) {
@@ -24,19 +22,21 @@ function faultCode(status, json) {
 }
 
 // Without a body in JSON, or with the API's own errorBody, an error of the gateway looks like one of the backend.
-function sourceOf({ status, body }, code, request, { mock }, { errors }) {
-	const accept = headerOf(request, 'accept');
+export const mayBeRefusal = ({ status, body }, request, { errors }) =>
+	faultCode(status, parseJson(body)) > 0 ||
+	(status >= 400 &&
+		(errors === 'custom' ||
+			request.method === 'HEAD' ||
+			(Boolean(body) && !isJson(headerOf(request, 'accept')))));
+
+function sourceOf(response, code, request, { mock }, api) {
 	if (code) return 'The gateway answered';
-	if (
-		status >= 400 &&
-		(errors === 'custom' || request.method === 'HEAD' || (body && accept && !isJson(accept)))
-	)
-		return 'The gateway or the backend answered';
+	if (mayBeRefusal(response, request, api)) return 'The gateway or the backend answered';
 	return mock ? 'The gateway answered with an example of the document' : 'The backend answered';
 }
 
 // What the caller can do about the limit of a plan.
-function limitView({ api, access }, subscription) {
+function limitView({ access }, subscription) {
 	const place = el('div', {}, upgradeView(subscription, again));
 	async function again() {
 		const [current] = await Promise.all([access.subscription(), access.refresh()]);
@@ -47,7 +47,7 @@ function limitView({ api, access }, subscription) {
 				: el(
 						'p',
 						{},
-						`You now have ${planTitle(api.plans, current.policy)}. Send the request again in 5 seconds.`,
+						`You now have ${planTitle(current.api.plans, current.policy)}. Send the request again in 5 seconds.`,
 					),
 		);
 	}

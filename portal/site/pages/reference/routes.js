@@ -2,9 +2,12 @@
 import { el, select, table } from '../dom.js';
 import { limitText, pathName, waysText } from '../words.js';
 import { consoleOf } from './console.js';
-import { labelled } from './inputs.js';
+import { headersField, labelled } from './inputs.js';
+import { bodySet } from './message.js';
 
 const USUAL_METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']; // those of a route that lists none
+
+const basePathOf = (api) => api.context.replace(/\/$/, '');
 
 const methodsText = (methods) =>
 	USUAL_METHODS.every((method) => methods.includes(method)) ? 'all' : methods.join(', ');
@@ -19,25 +22,24 @@ const accessText = ({ open, signIn, security = [], scopes = [] }) =>
 
 // ---- the console ----
 
-// Escapes what a path cannot contain, and keeps the escapes that the user has typed.
-const escapePath = (path) =>
-	encodeURI(path)
-		.replace(/%25([\da-f]{2})/gi, '%$1')
-		.replace(/#/g, '%23');
+// Escapes only what a URL cannot contain.
+const escapeTarget = (text) => text.replace(/[^!-~]+|["#<>`{}]/g, encodeURIComponent);
 
-function pathField(template) {
-	const value = template.replace(/\*+$/, '');
+// The path may begin with the base path, as it does in the table.
+function pathField(base, template) {
+	const value = base + template.replace(/\*+$/, '');
 	const input = el('input', { name: 'path', value, spellcheck: 'false', autocapitalize: 'off' });
 	function apply(request) {
-		const [, path, query] = input.value.trim().match(/^\/?([^?]*)(.*)$/s);
-		request.path = `/${escapePath(path)}`;
-		request.query.push(...new URLSearchParams(query));
+		const [, rest, query] = escapeTarget(input.value.trim()).match(/^\/?([^?]*)(?:\?(.*))?$/);
+		const path = `/${rest}`;
+		request.path = `${path}/`.startsWith(`${base}/`) ? path.slice(base.length) : path;
+		if (query !== undefined) request.query.push(query);
 	}
 	return { required: true, view: labelled('Path', 'with an optional query', input), apply };
 }
 
 // Returns the same members as operationFields. The method decides whether there is a body.
-function routeFields(template, methods) {
+function routeFields(base, template, methods) {
 	const options = methods.map((name) => [name, name]);
 	const method = select({ name: 'method', onchange: showBody }, options, 'GET');
 	const type = el('input', { value: 'application/json', spellcheck: 'false' });
@@ -50,15 +52,16 @@ function routeFields(template, methods) {
 		request.method = method.value;
 	}
 	function applyBody(request) {
-		if (!body.hidden && content.value) request.body = { type: type.value, text: content.value };
+		if (!body.hidden) bodySet(request, type.value.trim(), { text: content.value });
 	}
-	const fields = [
+	const headers = headersField();
+	const parameters = [
 		{ required: true, view: labelled('Method', '', method), apply: applyMethod },
-		pathField(template),
+		pathField(base, template),
 		{ required: true, view: body, apply: applyBody },
 	];
 	showBody();
-	return { fields, parameters: fields };
+	return { parameters, headers, fields: [...parameters, headers] };
 }
 
 // operations are the methods of one row. The console is created once, so that its inputs are kept.
@@ -74,6 +77,7 @@ function tryButton(context, key, operations) {
 			context,
 			route,
 			routeFields(
+				basePathOf(context.api),
 				path,
 				operations.map(({ method }) => method),
 			),
@@ -96,7 +100,7 @@ function tryButton(context, key, operations) {
 // A route has one row, unless a rule sets some of its methods apart.
 export function routesView(context) {
 	const { api } = context;
-	const base = api.context.replace(/\/$/, '');
+	const base = basePathOf(api);
 	const cellsOf = (operation) => [
 		base + operation.path,
 		accessText(operation),

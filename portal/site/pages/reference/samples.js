@@ -1,11 +1,7 @@
-// A request as a program in four languages.
-//
-// request: {method, address, path, query, headers, basic, body, insecure}
-// - query and headers are lists of [name, value]. A value is a text, or {prefix, variable} for a secret in the environment.
-// - basic is {header, user, password}. Samples read user and password from the environment.
-// - body is {type, text}, {type, file}, or {type, form} with a list of [name, text or File].
+// A request of message.js as a program in four languages.
 import { parseJson } from '../json.js';
 import { isJson } from './document.js';
+import { headerOf, urlOf } from './message.js';
 
 const SELF_SIGNED = 'the certificate is self-signed';
 
@@ -16,8 +12,7 @@ const lines = (...all) =>
 		.filter((line) => typeof line === 'string')
 		.join('\n');
 const indent = (text, by) => text.replaceAll('\n', `\n${by}`);
-const isMultipart = (body) => Boolean(body?.form) && body.type.startsWith('multipart/');
-const hasUsualHeader = (basic) => basic?.header.toLowerCase() === 'authorization';
+export const hasUsualHeader = (basic) => basic?.header.toLowerCase() === 'authorization';
 const expression = (value, read) =>
 	value.variable
 		? `${value.prefix && `${quote(value.prefix)} + `}${read(value.variable)}`
@@ -27,64 +22,50 @@ const block = (open, items, close, by) =>
 
 // Returns the value of a body in JSON. Returns undefined for any other body, and for one with a
 // number that a literal would round, so that the sample sends it as a text.
-function jsonOf(body) {
-	if (!body?.text || !isJson(body.type)) return undefined;
+function jsonOf(request) {
+	const { body } = request;
+	if (!body?.text || !isJson(headerOf(request, 'content-type'))) return undefined;
 	const hasLongNumber = /\d{16}/.test(body.text.replace(/"(?:[^"\\]|\\.)*"/g, ''));
 	return hasLongNumber ? undefined : parseJson(body.text);
 }
 
-// hasType: the language does not set Content-Type by itself.
-function headersOf({ headers, basic, body }, hasType) {
-	return [
-		...headers,
-		...(basic && !hasUsualHeader(basic)
-			? [[basic.header, { prefix: 'Basic ', variable: 'API_CREDENTIALS_BASE64' }]]
-			: []),
-		...(body && hasType ? [['Content-Type', body.type]] : []),
-	];
-}
-
-// [the URL up to a secret in the query, that secret]
-export function urlOf({ address, path, query }) {
-	const secret = query.find(([, value]) => value.variable);
-	const text = String(
-		new URLSearchParams([
-			...query.filter((pair) => pair !== secret),
-			...(secret ? [[secret[0], '']] : []),
-		]),
-	);
-	return [`${address}${path}${text && `?${text}`}`, secret?.[1]];
-}
+// Each language has its own way to send a password in the header Authorization, so that one is left out.
+export const headersOf = ({ headers, basic }) =>
+	basic && !hasUsualHeader(basic)
+		? [...headers, [basic.header, { prefix: 'Basic ', variable: 'API_CREDENTIALS_BASE64' }]]
+		: headers;
 
 // ---- curl ----
 
 export const shellQuote = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
-function curlBody(body) {
-	if (body.file) return `--data-binary ${shellQuote(`@${body.file.name}`)}`;
-	if (!body.form)
-		return `${body.text.startsWith('@') ? '--data-raw' : '-d'} ${shellQuote(body.text)}`;
-	// curl reads a file for "@" or "<" after the name, so a name must not contain them.
-	return body.form.map(([name, value]) => {
-		const field = name.replace(/[=@<;"&]/g, encodeURIComponent);
-		return value.name
-			? `-F ${shellQuote(`${field}=@${value.name}`)}`
-			: `${isMultipart(body) ? '--form-string' : '--data-urlencode'} ${shellQuote(`${field}=${value}`)}`;
-	});
+// With -F, curl gives a meaning to "@", "<" and ";" unless they are in double quotes.
+function curlPart({ name, type, text, file }) {
+	const field = name.replace(/[="]/g, encodeURIComponent);
+	const quoted = (value) => `"${value.replace(/["\\]/g, '\\$&')}"`;
+	if (!type) return `--form-string ${shellQuote(`${field}=${text}`)}`;
+	return `-F ${shellQuote(`${field}=${file ? `@${quoted(file.name)}` : quoted(text)};type=${type}`)}`;
+}
+
+function curlBody({ text, file, parts }) {
+	if (parts) return parts.map(curlPart);
+	if (file) return `--data-binary ${shellQuote(`@${file.name}`)}`;
+	return `${text.startsWith('@') ? '--data-raw' : '-d'} ${shellQuote(text)}`;
 }
 
 function curl(request) {
 	const { method, body, basic, insecure } = request;
 	const [url, secret] = urlOf(request);
 	const verb = method === 'HEAD' ? ' -I' : method === 'GET' && !body ? '' : ` -X ${method}`;
+	const globbing = /[[\]]/.test(url) ? ' -g' : ''; // otherwise brackets would be a range
 	const header = ([name, value]) =>
 		value.variable
 			? `-H "${name.replace(/[$`"\\!]/g, '')}: ${value.prefix}$${value.variable}"`
 			: `-H ${shellQuote(`${name}: ${value}`)}`;
 	return [
-		`curl${insecure ? ' -k' : ''}${verb} ${shellQuote(url)}${secret ? `"$${secret.variable}"` : ''}`,
+		`curl${insecure ? ' -k' : ''}${globbing}${verb} ${shellQuote(url)}${secret ? `"$${secret}"` : ''}`,
 		hasUsualHeader(basic) && '-u "$API_USER:$API_PASSWORD"',
-		headersOf(request, !body?.form).map(header),
+		headersOf(request).map(header),
 		body && curlBody(body),
 	]
 		.flat()
@@ -101,48 +82,27 @@ const pythonLiteral = (value) =>
 	);
 
 function python(request) {
-	const { method, body, basic, query, insecure } = request;
+	const { method, body, basic, insecure } = request;
 	const read = (variable) => `os.environ["${variable}"]`;
-	const value = (given) =>
-		given.name ? `open(${quote(given.name)}, "rb")` : expression(given, read);
-	const json = body?.type === 'application/json' ? (jsonOf(body) ?? undefined) : undefined;
+	const open = (file) => `open(${quote(file.name)}, "rb")`;
+	const [url, secret] = urlOf(request);
+	const json = jsonOf(request) ?? undefined;
 	const hasFunction = !['TRACE', 'QUERY'].includes(method);
-	// A name may occur twice, which a dictionary cannot express.
-	const pairs = (name, all, of = value) =>
-		all.length > 0 &&
-		`${name}=${
-			new Set(all.map(([key]) => key)).size === all.length
-				? block(
-						'{',
-						all.map(([key, given]) => `${quote(key)}: ${of(given)}`),
-						'}',
-						'    ',
-					)
-				: block(
-						'[',
-						all.map(([key, given]) => `(${quote(key)}, ${of(given)})`),
-						']',
-						'    ',
-					)
-		}`;
+	const header = ([name, value]) => `${quote(name)}: ${expression(value, read)}`;
+	const part = ({ name, type, text, file }) =>
+		`(${quote(name)}, (${file ? `${quote(file.name)}, ${open(file)}` : `None, ${quote(text)}`}${type ? `, ${quote(type)}` : ''}))`;
 	const call = block(
 		`response = requests.${hasFunction ? method.toLowerCase() : 'request'}(`,
 		[
 			!hasFunction && quote(method),
-			quote(request.address + request.path),
-			pairs('params', query),
-			pairs('headers', headersOf(request, !body?.form && json === undefined)),
+			`${quote(url)}${secret ? ` + ${read(secret)}` : ''}`,
+			`headers=${block('{', headersOf(request).map(header), '}', '    ')}`,
 			hasUsualHeader(basic) && `auth=(${read('API_USER')}, ${read('API_PASSWORD')})`,
 			json !== undefined
 				? `json=${pythonLiteral(json)}`
 				: body?.text && `data=${quote(body.text)}.encode()`,
-			body?.file && `data=${value(body.file)}`,
-			body?.form &&
-				(isMultipart(body)
-					? pairs('files', body.form, (given) =>
-							given.name ? value(given) : `(None, ${quote(given)})`,
-						)
-					: pairs('data', body.form)),
+			body?.file && `data=${open(body.file)}`,
+			body?.parts && `files=${block('[', body.parts.map(part), ']', '    ')}`,
 			insecure && 'verify=False',
 		].filter(Boolean),
 		')',
@@ -163,21 +123,24 @@ function javascript(request) {
 	const { method, body, basic, insecure } = request;
 	const read = (variable) => `process.env.${variable}`;
 	const [url, secret] = urlOf(request);
-	const json = jsonOf(body);
+	const json = jsonOf(request);
 	const headers = [
-		...headersOf(request, !body?.form).map(
-			([name, value]) => `${quote(name)}: ${expression(value, read)}`,
-		),
+		...headersOf(request).map(([name, value]) => `${quote(name)}: ${expression(value, read)}`),
 		...(hasUsualHeader(basic)
 			? [
 					`"Authorization": "Basic " + btoa(${read('API_USER')} + ":" + ${read('API_PASSWORD')})`,
 				]
 			: []),
 	];
-	const blob = (file) => `await openAsBlob(${quote(file.name)})`;
+	const blob = (file, type) =>
+		`await openAsBlob(${quote(file.name)}${type ? `, { type: ${quote(type)} }` : ''})`;
+	function part({ type, text, file }) {
+		if (file) return `${blob(file, type)}, ${quote(file.name)}`;
+		return type ? `new Blob([${quote(text)}], { type: ${quote(type)} }), ""` : quote(text);
+	}
 	const content =
 		body &&
-		(body.form
+		(body.parts
 			? 'form'
 			: body.file
 				? blob(body.file)
@@ -186,24 +149,21 @@ function javascript(request) {
 					: `JSON.stringify(${quote(json, null, 2)})`);
 	const options = [
 		method !== 'GET' && `method: ${quote(method)}`,
-		headers.length && `headers: ${block('{', headers, '}', '  ')}`,
+		`headers: ${block('{', headers, '}', '  ')}`,
 		content && `body: ${content}`,
 	].filter(Boolean);
 	return lines(
-		(body?.file || body?.form?.some(([, value]) => value.name)) && [
+		(body?.file || body?.parts?.some(({ file }) => file)) && [
 			'import { openAsBlob } from "node:fs";',
 			'',
 		],
 		insecure && [`process.env.NODE_TLS_REJECT_UNAUTHORIZED = "0"; // ${SELF_SIGNED}`, ''],
-		body?.form && [
-			`const form = new ${isMultipart(body) ? 'FormData' : 'URLSearchParams'}();`,
-			body.form.map(
-				([name, value]) =>
-					`form.append(${quote(name)}, ${value.name ? `${blob(value)}, ${quote(value.name)}` : quote(value)});`,
-			),
+		body?.parts && [
+			'const form = new FormData();',
+			body.parts.map((each) => `form.append(${quote(each.name)}, ${part(each)});`),
 			'',
 		],
-		`const response = await fetch(${quote(url)}${secret ? ` + ${read(secret.variable)}` : ''}${options.length ? `, ${block('{', options, '}', '  ')}` : ''});`,
+		`const response = await fetch(${quote(url)}${secret ? ` + ${read(secret)}` : ''}, ${block('{', options, '}', '  ')});`,
 		'console.log(response.status, await response.text());',
 	);
 }
@@ -218,44 +178,37 @@ function goBody(body) {
 			packages: ['os'],
 			code: [`body, err := os.Open(${quote(body.file.name)})`, 'check(err)'],
 		};
-	if (!body.form)
+	if (!body.parts)
 		return {
 			packages: ['strings'],
 			code: [
 				`body := strings.NewReader(${/[`\r]/.test(body.text) ? quote(body.text) : `\`${body.text}\``})`,
 			],
 		};
-	if (!isMultipart(body)) {
-		return {
-			packages: ['net/url', 'strings'],
-			code: [
-				'form := url.Values{}',
-				...body.form.map(
-					([name, value]) => `form.Add(${quote(name)}, ${quote(value.name ?? value)})`,
-				),
-				'body := strings.NewReader(form.Encode())',
-			],
-		};
+	const hasFiles = body.parts.some(({ file }) => file);
+	const hasTypes = body.parts.some(({ type }) => type);
+	function statementsOf({ name, type, text, file }, i) {
+		if (!type) return `check(form.WriteField(${quote(name)}, ${quote(text)}))`;
+		const names = `name=${quote(name)}${file ? `; filename=${quote(file.name)}` : ''}`;
+		const add = (content) => `addPart(form, ${quote(names)}, ${quote(type)}, ${content})`;
+		if (!file) return add(`[]byte(${quote(text)})`);
+		return [`file${i}, err := os.ReadFile(${quote(file.name)})`, 'check(err)', add(`file${i}`)];
 	}
-	const hasFiles = body.form.some(([, value]) => value.name);
 	return {
-		packages: ['bytes', 'mime/multipart', ...(hasFiles ? ['os'] : [])],
+		packages: ['bytes', 'mime/multipart', hasTypes && 'net/textproto', hasFiles && 'os'],
 		code: [
 			'body := &bytes.Buffer{}',
 			'form := multipart.NewWriter(body)',
-			...body.form.map(([name, value]) =>
-				value.name
-					? `attach(form, ${quote(name)}, ${quote(value.name)})`
-					: `check(form.WriteField(${quote(name)}, ${quote(value)}))`,
-			),
+			...body.parts.flatMap(statementsOf),
 			'check(form.Close())',
 		],
-		helper: hasFiles && [
+		helper: hasTypes && [
 			'',
-			'func attach(form *multipart.Writer, field, name string) {',
-			'\tcontent, err := os.ReadFile(name)',
-			'\tcheck(err)',
-			'\tpart, err := form.CreateFormFile(field, name)',
+			'func addPart(form *multipart.Writer, names, contentType string, content []byte) {',
+			'\theader := textproto.MIMEHeader{}',
+			'\theader.Set("Content-Disposition", "form-data; "+names)',
+			'\theader.Set("Content-Type", contentType)',
+			'\tpart, err := form.CreatePart(header)',
 			'\tcheck(err)',
 			'\t_, err = part.Write(content)',
 			'\tcheck(err)',
@@ -269,17 +222,17 @@ function go(request) {
 	const read = (variable) => `os.Getenv("${variable}")`;
 	const [url, secret] = urlOf(request);
 	const { packages, code, helper } = goBody(body);
-	const headers = headersOf(request, !isMultipart(body));
+	const headers = headersOf(request);
 	const readsVariables = secret || basic || headers.some(([, value]) => value.variable);
 	const main = [
 		...code,
-		`req, err := http.NewRequest(${quote(method)}, ${quote(url)}${secret ? `+${read(secret.variable)}` : ''}, ${body ? 'body' : 'nil'})`,
+		`req, err := http.NewRequest(${quote(method)}, ${quote(url)}${secret ? `+${read(secret)}` : ''}, ${body ? 'body' : 'nil'})`,
 		'check(err)',
 		...headers.map(
 			([name, value]) =>
 				`req.Header.Set(${quote(name)}, ${expression(value, read).replace(' + os.', '+os.')})`,
 		),
-		isMultipart(body) && 'req.Header.Set("Content-Type", form.FormDataContentType())',
+		body?.parts && 'req.Header.Set("Content-Type", form.FormDataContentType())',
 		hasUsualHeader(basic) && `req.SetBasicAuth(${read('API_USER')}, ${read('API_PASSWORD')})`,
 		insecure && `// ${SELF_SIGNED}`,
 		insecure &&
