@@ -104,7 +104,8 @@ def an_api_without_a_document_has_the_defaults_for_web_applications(world, _, pr
         }
         assert {path: head_of(gateway, protocol, path)[0] for path in expected} == expected
         assert head_of(gateway, protocol, "/down/x")[1]["Content-Type"] == "application/problem+json"
-        assert [json.loads(call(gateway, path).body) for path in ("/health", "/health/")] == [{"status": "healthy"}] * 2
+        assert json.loads(call(gateway, "/health").body)["target"] == "/health"
+        assert json.loads(call(gateway, "/health/").body) == {"status": "healthy"}
         line = gateway.logged("/health/db")[0]
         assert (line["api"], line["version"], line["operation"], "upstream_ms" in line) == (
             "shop",

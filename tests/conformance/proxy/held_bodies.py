@@ -122,7 +122,7 @@ def trickle(gateway, protocol, path, kind, pieces, pause_s):
 
 
 def held_bytes(gateway):
-    return gateway.metric("apim_gateway_memory_budget_used_bytes")
+    return gateway.metric("gateway_memory_budget_used_bytes")
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)

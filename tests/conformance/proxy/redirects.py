@@ -59,7 +59,7 @@ def a_redirect_gets_the_parameters_and_the_query(world, _, protocol):
         "/away/evil?page=2": "https://{id}.test/evil",
         "/tree/a/b/raw": "/a/raw/a/b",
         "/docs/a/b%20c/?x=1": "/manual/a/b%20c/?x=1",
-        "/docs": "/manual/",
+        "/docs": "/manual",
         "/near/https:evil.test": "https%3Aevil.test",
     }
     for path, expected in rows.items():

@@ -58,7 +58,7 @@ def a_redirect_of_health_does_not_lead_to_the_gateways_own(world, _):
         for routes, expected in (
             ([ALL], 502),
             ([ALL | {"preserveHost": False}], 502),
-            ([ALL, {"path": "/health", "open": True, "backendPath": "/health/"}], 503),
+            ([ALL, {"path": "/health", "methods": ["GET"], "open": True, "backendPath": "/health/"}], 503),
             ([{"path": "/*"}], 200),
         ):
             api = {"security": ["staff"], "backends": backends, "routes": routes}
@@ -96,7 +96,7 @@ def a_caller_gets_one_set_of_rate_limit_headers(world, _):
         "settings": {"limitHeaders": True},
         "api": {"backends": [{"url": url(world.backend.port)}], "routes": [ALL], "rateLimits": ["nine"]},
     }
-    gateway = Pod(world, STUB, conf, GATEWAY_REVISION_HEADER="1").gateway.start()
+    gateway = Pod(world, STUB, conf).gateway.start()
     assert limits(None) == [["9"], ["8"], None]
     assert limits(8) == [["9"], ["7"], None]
     assert limits(2) == [["10"], ["2"], ["10;w=1"]]
@@ -110,7 +110,7 @@ def a_rule_does_not_let_caches_keep_an_error(world, _):
     gateway, edit = serve(world, False)
     forbidding = "no-store", "no-cache", "private", "public, max-age=0"
     for value in *forbidding, "max-age=86400", "private, max-age=60", "max-age=0, s-maxage=60":
-        down = {"path": "/down", "open": True, "backends": [{"url": url(1)}]}
+        down = {"path": "/down/*", "open": True, "backends": [{"url": url(1)}]}
         edit(ALL, down, headers={"response": {"set": {"Cache-Control": value, "X-Team": "shop"}}})
         for path, on_error in (say("", "Cache-Control:max-age=1", status=404), ["max-age=1"]), ("/down", None):
             headers = head_of(gateway, "--http2", path)[1]
