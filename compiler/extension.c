@@ -116,7 +116,7 @@ static const struct setting_row extensions[] = {
 	  .not_in_rule = "it names the whole API", .not_in_policy = BY_AUTHOR },
 	{ "x-apim-security", ROOT | OPERATION | POLICY | OBJECTS | CREDENTIALS | SETTING_OPENS, DIFF_COMPARES, .field = "security", .read = access_read_securities,
 	  .is_root_extension = true, .describe = describe_elsewhere,
-	  RESTRICTS },
+	  .restricts = guards_are_in_security },
 	{ "x-apim-scopes", OPERATION | GUARDS | CREDENTIALS | SETTING_JOINS_ROUTE, DIFF_COMPARES, .field = "scopes", .read = access_read_scopes,
 	  .describe = describe_elsewhere, ONLY_IN_RULES,
 	  RESTRICTS, .check_replacement = guards_check_scopes, .find_declared_guards = guards_find_declared_scopes },

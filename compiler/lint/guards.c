@@ -59,6 +59,15 @@ bool guards_are_in_value(const struct json *value)
 	return setting_has_entries(value) && !json_is_null(value) && !guards_are_in_false(value);
 }
 
+/* An entry of OpenAPI's `security` names a scheme even if it lists no scopes. */
+bool guards_are_in_security(const struct json *value)
+{
+	json_foreach (entry, value)
+		if (json_first(entry))
+			return true;
+	return guards_are_in_value(value);
+}
+
 /* Returns the first header that the rules for requests remove or set from a claim, or NULL. */
 static const char *trusted_header_find(const struct json *request)
 {

@@ -17,6 +17,7 @@ bool guards_are_declared(
 
 bool guards_are_in_value(const struct json *value);
 bool guards_are_in_false(const struct json *value);
+bool guards_are_in_security(const struct json *value);
 bool guards_are_in_headers(const struct json *value);
 bool guards_are_in_ranges(const struct json *value);
 

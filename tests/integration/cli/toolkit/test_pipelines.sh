@@ -104,14 +104,14 @@ $abasePath: /other|UnknownField
 $aX-WSO2-Mutual-SSL: mandatory|!UnknownExtension
 $ax-wso-transports: [https]|UnknownExtension
 $ax-ws02-throttling-tier: gold|UnknownExtension
-s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|!UnknownExtension,!UnknownExtension
+s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|!UnknownExtension,!UnknownExtension,!UnknownExtension
 s/delete: {/&X-Scope: admin, x-throttle-tier: gold, /|!UnknownExtension,UnknownExtension
 $ax-ms-endpoints: 1\nx-aws-cors: 1\nX-Logo: 1\nx-scopes-bindings: 1\ntags: []|
 s/version: v1/&, x-wso2-mutual-ssl: mandatory/|!ExtensionIgnored
 s/^components:/&\n  security: [staff: []]/|!ExtensionIgnored
 s/securitySchemes: {/&security: [staff: []], /|!ExtensionIgnored
 s/^paths:/&\n  x-wso2-mutual-ssl: mandatory/|!ExtensionIgnored
-s/responses: {/&security: [staff: []], /|!ExtensionIgnored
+s/responses: {/&security: [staff: []], /|!ExtensionIgnored,!ExtensionIgnored
 s/200: {/&x-apim-request-hook: a.lua, /|!ExtensionIgnored
 s/in: path/&, x-scope: admin/|!ExtensionIgnored
 s,^paths:,&\n  /b: {$ref: '#/paths/~1search'\, security: [staff: []]},|!ExtensionIgnored
@@ -131,9 +131,9 @@ s/^    put:/&\n      x-auth-type: none/|UnknownValue
 / security: /d;$asecurity: [staff: []]\nx-wso2-disable-security: true|SecurityNotUsable
 / security: /d;$asecurity: [default: []]\nx-wso2-disable-security: true|
 / security: /d;$asecurity: [staff: []]|
-s/staff: \[write\]/{a: [], b: []}/;s/securitySchemes: {/&a: {type: oauth2}, b: {type: http, scheme: basic}, /|SchemesShareHeader
+s/staff: \[write\]/{a: [], b: []}/;s/securitySchemes: {/&a: {type: oauth2}, b: {type: http, scheme: basic}, /|!SchemesShareHeader
 s/staff: \[write\]/{a: [], key: []}/;s/securitySchemes: {/&a: {type: oauth2}, /|
-s/^    put:/&\n      x-scope: read/|ScopeDropped
+s/^    put:/&\n      x-scope: read/|!ScopeDropped
 s/^    put:/&\n      x-scope: write/|
 s/key: \[\]/key: [admin]/|ScopeDropped
 s/in: header/in: Query/|UnknownValue
@@ -364,6 +364,22 @@ test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {
 	generated api 's/type: basic/type: apiKey/'
 	echo '{apiVersion: v1, kind: Secret, metadata: {name: alice}, stringData: {username: a, password: b}}' >api/secret.yaml
 	fails_with 1 'names only API keys, which have no scopes' apictl check api
+}
+
+test_an_overlay_that_misses_the_operation_to_remove_is_refused() {
+	local target
+	repository
+	overlay() { echo "{overlay: 1.1.0, actions: [{target: \"$1\", remove: true${2-}}]}" >apis/fixes.yaml; }
+	for target in "\$.paths['/gone']" "\$.paths['/search'].patch"; do
+		overlay "$target"
+		fails_with 1 'so a renamed operation would be published' toolkit check apis
+		overlay "$target" ', x-optional: true'
+		toolkit check apis --strict
+	done
+	for target in '$.paths.*.patch' "\$.paths['/search'].get.gone"; do
+		overlay "$target"
+		fails_with 0 'selects nothing; correct it' toolkit check apis
+	done
 }
 
 test_all_commands_apply_overlays() {
