@@ -21,7 +21,7 @@ def a_closed_route_protects_the_target_of_the_next_wider_one(world, _, is_member
             route("/api/*", backendPath="/v1/*", **OPEN),
             route("/api/internal/*", hidden=True),
             route("/api/old", "POST", respond={"status": 410}, **OPEN),
-            route("/status/*", backendPath="/v1/internal/status/*", **OPEN),
+            route("/status/*", backendPath="/v1/internal/status/*", hidden=False, **OPEN),
             route("/orders/*", backends=[{"url": url(orders.port)}], **OPEN),
             route("/orders/export/*", hidden=True),
         ]

@@ -105,7 +105,7 @@ def no_route_reaches_a_validated_operation_at_the_backend(world, _):
         {"match": "GET /api/latest", "backendPath": "/v1/latest", "validation": {"responses": "enforce"}},
         {"match": "GET /api/debug", "hidden": True},
     ]
-    routes = [route("/api/*", undocumented=True, backendPath="/v1/*"), route("/old/*", backendPath="/v1/*")]
+    routes = [route(path, undocumented=True, backendPath="/v1/*") for path in ("/api/*", "/old/*")]
     pod = Pod(world, document(paths), stage_of(world, *routes, operations=rules, validation={}), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
     assert json.loads(call(gateway, "/api/orders").body)["target"] == "/v1/orders"

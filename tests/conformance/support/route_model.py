@@ -116,7 +116,7 @@ class Route:
         is_open = not own & {"staff", "admins"}
         stated = {*self.fields, *self.ruled(f"{method} {self.fields['path']}")}
         stated |= set(() if other.prefixed else self.prefixed)
-        if self.is_alias(other) and not self.is_moved:
+        if method in other.methods and self.is_alias(other) and not self.is_moved:
             stated = set()
         fields = {
             guard: "open" if is_open and FIELDS[guard] in CREDENTIALS else FIELDS[guard] for guard in guards - own
@@ -182,7 +182,8 @@ class Model:
         for own, other in itertools.permutations(self.routes, 2):
             for method in own.methods:
                 has_method = method in other.fields.get("methods", ALL_METHODS)
-                is_wanted = not own.is_documented and (own.port == other.port) == shares_backend
+                is_compared = not own.is_documented or method in other.methods and own.is_alias(other)
+                is_wanted = is_compared and (own.port == other.port) == shares_backend
                 if is_wanted and own.forwards(method) and has_method:
                     guards = other.guards_below(method if method in other.methods else other.methods[0])
                     if other.is_documented and "hidden" in other.fields and "hidden" in own.ruled("*"):
@@ -404,8 +405,6 @@ class Model:
     def guards_covering(self, own, method, path):
         """Returns all guards that cover a call of `own`, and that nobody has lifted by name."""
         found = own.replaced(method) | own.missed(method, path)
-        if own.is_documented:
-            return found
         takers = self.takers(method, path)
         wider, above = None, set()
         for route in reversed(takers[takers.index(own) :]):

@@ -102,6 +102,39 @@ static void a_refusal_is_found_before_the_operator_has_seen_it(void **state UNUS
 	assert_int_equal(check(s, (struct args){ 0 }), 1);
 }
 
+/* Changes the spec, and makes the status say that an earlier release has accepted it. */
+static void spec_accept(struct served *s, const char *spec)
+{
+	served_spec(s, spec);
+	served_put(s, "API", "store",
+		arena_printf(s->arena,
+			"'status':{'conditions':[{'type':'Built','status':'True','reason':'BuildSucceeded','observedGeneration':%d}]}",
+			(int)meta_generation(served_get(s, KIND_API, "store"))));
+}
+
+static void a_lost_guard_of_a_serving_api_is_an_error_but_keeps_it_serving(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	spec_accept(s,
+		"{'routes':[{'path':'/a/*','open':true,'sourceRanges':{'allow':['10.0.0.0/8']}},"
+		"{'path':'/a/b/*','open':true,'backends':[{'url':'http://other.example'}]}]}");
+	review_assert_has(
+		s, "error GuardDropped: API shop/store: spec.routes[1]: lacks the source");
+	review_assert_has(s, "until then, the gateway refuses these calls");
+	assert_int_equal(check(s, (struct args){ 0 }), 1);
+	served_settle(s);
+	served_says(s, "Accepted", "True");
+	served_says(s, "DocumentWarnings", "until then, the gateway refuses these calls");
+
+	served_spec(s, "{'timeoutSeconds':7}");
+	served_settle(s);
+	served_says(s, "Accepted", "False");
+	served_says(s, "Accepted", "spec.routes[1]: lacks the source ranges");
+}
+
 static void securities_are_compiled_by_this_version(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -140,6 +173,7 @@ int main(void)
 		cmocka_unit_test(the_warnings_are_those_of_the_status),
 		cmocka_unit_test(warnings_that_do_not_fit_into_the_status_are_listed),
 		cmocka_unit_test(a_refusal_is_found_before_the_operator_has_seen_it),
+		cmocka_unit_test(a_lost_guard_of_a_serving_api_is_an_error_but_keeps_it_serving),
 		cmocka_unit_test(securities_are_compiled_by_this_version),
 		cmocka_unit_test(no_failed_read_passes_for_a_result),
 	};
