@@ -47,13 +47,15 @@ spec:
             spec:
               type: object
               description: The desired state. The operator never changes it.
-              required: [type, timeUnit, unitTime, requestCount]
+              required: [timeUnit, requestCount]
               properties:
                 type:
                   type: string
                   pattern: (?i)^(advance|subscription|application)$
+                  default: advance
                   description: >-
                     What the limit applies to: advance (an API or operation), subscription or application. Case-insensitive.
+                    Defaults to advance.
                 timeUnit:
                   type: string
                   pattern: (?i)^(sec|min|hour|day|week|month|year)$
@@ -62,7 +64,8 @@ spec:
                   type: integer
                   format: int64
                   minimum: 1
-                  description: The length of the period, as a multiple of timeUnit.
+                  default: 1
+                  description: The length of the period, as a multiple of timeUnit. Defaults to 1.
                 requestCount:
                   type: object
                   description: The limit on the number of calls.

@@ -21,9 +21,9 @@ struct written {
 
 /* clang-format off */
 const struct spec_field rate_limiting_fields[] = {
-	SPEC_FIELD("type", type, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("type", type, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("timeUnit", time_unit, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_FIELD("unitTime", unit_time, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
+	SPEC_FIELD("unitTime", unit_time, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX),
 	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("requestCount.limit", count, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
 	SPEC_GROUP("per.", EFFECT_IN_PLACE, TENANTS_ALLOWED, per_fields),
@@ -93,7 +93,7 @@ void rate_limiting_decode(
 {
 	const struct json *spec = json_get(object, "spec");
 	const char *name = ref_of(object).name;
-	struct written w = { .stop = true };
+	struct written w = { .type = "advance", .unit_time = 1, .stop = true };
 
 	*ret = (struct rate_limiting){ .policy = { .name = name ? name : "" } };
 	spec_read(f, spec, rate_limiting_fields, &w);

@@ -119,7 +119,19 @@ static void limits_and_windows_are_positive(void **state UNUSED)
 		"{'type':'advance','timeUnit':'min','unitTime':0,'requestCount':{'limit':0}}", &f);
 	assert_int_equal(f.all.n, 2);
 	(void)decoded(a, "{}", &f);
-	assert_int_equal(f.all.n, 4);
+	assert_int_equal(f.all.n, 2);
+}
+
+static void a_limit_needs_only_its_count_and_unit(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct findings f;
+	const struct rate_limiting r =
+		decoded(a, "{'timeUnit':'day','requestCount':{'limit':5}}", &f);
+
+	assert_int_equal(f.all.n, 0);
+	assert_int_equal(r.list, POLICY_RESOURCE);
+	assert_int_equal(r.policy.unit_time, 1);
 }
 
 static void the_short_name_ends_at_the_first_dash(void **state UNUSED)
@@ -155,6 +167,7 @@ int main(void)
 		cmocka_unit_test(a_damaged_document_is_refused_with_the_path),
 		cmocka_unit_test(types_name_lists),
 		cmocka_unit_test(limits_and_windows_are_positive),
+		cmocka_unit_test(a_limit_needs_only_its_count_and_unit),
 		cmocka_unit_test(the_short_name_ends_at_the_first_dash),
 		cmocka_unit_test(any_json_is_decoded),
 	};
