@@ -143,6 +143,7 @@ struct toolkit_security {
 	const struct json *deny; /* the deny list, only for warnings; NULL if it is not known */
 	/* The scopes of all its users or consumers, only for warnings; NULL if none is known. */
 	const struct scope_sets *scope_sets;
+	struct vec plans; /* const char *: those of its consumers, only for warnings */
 };
 
 static inline bool toolkit_security_has_shared_key(const struct toolkit_security *s)

@@ -85,10 +85,16 @@ static const struct json *find_policy(const struct world *w, const char *ns, con
 	return world_get(w, KIND_SECRET, w->system_ns, secret);
 }
 
+/* What the compiler's warnings need to know about the users and consumers of a Security. */
+struct callers {
+	struct scope_sets scopes;
+	struct vec plans; /* const char * */
+};
+
 /* Reads a policy with an empty list in place of its consumers. They can take several megabytes in
- * each reconcile, and only their presence and their scopes matter here. ret_scopes may be NULL. */
+ * each reconcile, and only their presence, scopes and plans matter here. ret_callers may be NULL. */
 static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret,
-	struct scope_sets *ret_scopes)
+	struct callers *ret_callers)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	size_t n = 0;
@@ -98,8 +104,10 @@ static bool policy_parse(struct arena *a, const struct json *secret, struct secu
 
 	if (!policy)
 		return false;
-	if (ret_scopes)
-		scope_sets_add_consumers(a, ret_scopes, json_get(policy, "consumers"));
+	if (ret_callers) {
+		scope_sets_add_consumers(a, &ret_callers->scopes, json_get(policy, "consumers"));
+		ret_callers->plans = consumers_plans(a, json_get(policy, "consumers"));
+	}
 	if (json_get(policy, "consumers")) {
 		json_set(scratch, policy, "consumers", json_array(scratch));
 		text = json_text(scratch, policy);
@@ -175,10 +183,11 @@ static struct toolkit_security security_of_policy(
 static bool compiled_policy_read(struct inputs *in, const char *name, const struct json *secret,
 	struct toolkit_security *ret)
 {
-	struct scope_sets *scopes = arena_alloc(in->arena, sizeof(*scopes));
+	struct callers *callers = arena_alloc(in->arena, sizeof(*callers));
+	struct scope_sets *scopes = &callers->scopes;
 	struct security_policy policy;
 
-	if (!policy_parse(in->arena, secret, &policy, scopes))
+	if (!policy_parse(in->arena, secret, &policy, callers))
 		return false;
 	vec_foreach (const struct security_policy_entry *, e, &policy.entries)
 		if (policy.type == SECURITY_BASIC)
@@ -188,6 +197,7 @@ static bool compiled_policy_read(struct inputs *in, const char *name, const stru
 	*ret = security_of_policy(in, name, &policy);
 	ret->is_own_default = securities_is_own_default(in, name, ref_of(secret).ns);
 	ret->scope_sets = scopes->texts.n > 0 ? scopes : NULL;
+	ret->plans = callers->plans;
 	return true;
 }
 

@@ -169,8 +169,8 @@ static void backends_check(
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }
 
-/* Warns of guards that a kind of credentials cannot meet and of backends without their Secret,
- * and refuses the features that a member cannot have.
+/* Warns of guards that a kind of credentials cannot meet, of missing plans and of backends without
+ * their Secret, and refuses the features that a member cannot have.
  * Only a full compilation finds them. Its other diagnostics are dropped, because they may concern
  * the placeholders for missing objects. */
 static void contract_check(
@@ -190,10 +190,10 @@ static void contract_check(
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
 	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
-		if (!str_eq(d->code, "GuardCannotBeMet"))
+		if (!str_eq(d->code, "GuardCannotBeMet") && !str_eq(d->code, "PlanNotFound"))
 			continue;
 		r.document = arena_dup(r.a, d->document);
-		reader_warn(&r, "GuardCannotBeMet",
+		reader_warn(&r, d->code,
 			(struct place){ .path = arena_dup(r.a, d->path) }, "%s", d->message);
 	}
 }

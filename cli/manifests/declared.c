@@ -92,6 +92,7 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 	ret.has_consumers = s.consumers.valid != NULL;
 	ret.deny = s.deny;
 	ret.scope_sets = compiled ? compiled->scope_sets : NULL;
+	ret.plans = consumers_plans(in->arena, s.consumers.valid);
 	if (security_uses_soap(&s))
 		ret.endpoint = PLACEHOLDER_URL SECURITY_SOAP_PATH;
 	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));

@@ -451,6 +451,7 @@ static struct contract *emit(struct compiler *k)
 		tools_put(m, c, &c->apis[c->n_apis++]);
 	}
 	forward_token_check_logins(&k->whole, c);
+	limits_check_plans(&k->whole, k->in, c);
 	return c;
 }
 

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "compiler/compile/requirement.h"
 #include "compiler/openapi/model.h"
 #include "compiler/setting/rate_limits.h"
 #include "compiler/setting/sign_in.h"
@@ -175,6 +176,20 @@ struct limits limits_compile(
 	vec_foreach (struct model *, m, models)
 		cost_check(a, m, &l);
 	return l;
+}
+
+void limits_check_plans(struct reader *r, const struct toolkit_inputs *in, const struct contract *c)
+{
+	for (size_t i = 0; i < c->n_schemes; i++) {
+		const char *security = c->schemes[i].security;
+
+		vec_foreach (const char *, plan, &security_find(in, security)->plans)
+			if (!str_eq(plan, "Unlimited") &&
+				!limits_find(&c->limits, LIMIT_SUBSCRIPTION, plan))
+				reader_warn(r, "PlanNotFound", (struct place){ .path = security },
+					"the consumers with the plan \"%.253s\" get %d calls a minute, because there is no such RateLimiting of type subscription; create it, or correct their plan",
+					plan, MISSING_PLAN_CALLS);
+	}
 }
 
 struct tier limits_tier(const struct limits *l, const struct model_tier *t)

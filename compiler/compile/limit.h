@@ -5,10 +5,13 @@
 #include "gateway/core/contract/limits.h"
 
 struct arena;
+struct contract;
 struct contract_api;
 struct model;
 struct model_tier;
 struct policies;
+struct reader;
+struct toolkit_inputs;
 struct vec;
 
 /* Warns of tiers that no policy has: their calls are refused until there is one.
@@ -16,6 +19,9 @@ struct vec;
  * document names. */
 struct limits limits_compile(
 	struct arena *a, const struct vec *models, const struct policies *p, bool all_resources);
+
+/* Warns of each plan of a consumer that the contract lacks. */
+void limits_check_plans(struct reader *r, const struct toolkit_inputs *in, const struct contract *c);
 
 /* What the contract says; "Unlimited" is no tier. */
 struct tier limits_tier(const struct limits *l, const struct model_tier *t);

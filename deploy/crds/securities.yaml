@@ -222,6 +222,10 @@ spec:
                         type: object
                         description: "Additional claims for use in rules, limits and headers, as in {tenant: red}."
                         x-kubernetes-preserve-unknown-fields: true
+                      plan:
+                        type: string
+                        maxLength: 253
+                        description: The name of a RateLimiting of type subscription, which limits this consumer's calls to each API.
             status:
               type: object
               description: The observed state. Only the operator writes it.

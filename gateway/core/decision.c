@@ -26,6 +26,7 @@ void decision_forget_refusal(struct decision *d)
 
 	d->token = NULL;
 	d->issuer = NULL;
+	d->key_security = NULL;
 	d->is_opaque = false;
 	*v = (struct verdict){ .api = v->api,
 		.path = v->path,

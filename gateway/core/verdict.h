@@ -116,10 +116,11 @@ struct verdict {
 	struct span session; /* see affinity_value; empty if the request has none */
 	struct span forward; /* request target below the target's own path, query kept as sent */
 	struct span host;    /* the caller's Host, if the module sends it to the present target */
-	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
-	bool strip_auth;     /* remove the credentials header */
-	const char *bearer;  /* the Authorization header for `forwardToken`, or NULL */
-	bool has_method_override; /* the call names another method, and may be forwarded with it */
+	bool has_planned_consumer; /* who learns how much of the limit is left */
+	bool is_base_path;	   /* the client sent only the base path, and we added the "/" */
+	bool strip_auth;	   /* remove the credentials header */
+	const char *bearer;	   /* the Authorization header for `forwardToken`, or NULL */
+	bool has_method_override;  /* the call names another method, and may be forwarded with it */
 	/* One value for each entry of the request headers' from_claims, or NULL. */
 	const struct span *claim_values;
 	const struct span *request_values; /* the same for from_request */

@@ -149,7 +149,8 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_ERROR;
 	if (ctx->verdict.cost && ctx->verdict.cost->shown.count > 0)
 		l = &ctx->verdict.cost->shown;
-	if (l->count == 0 || !apim_of(r)->contract->limit_headers)
+	if (l->count == 0 ||
+		!(apim_of(r)->contract->limit_headers || ctx->verdict.has_planned_consumer))
 		return NGX_OK;
 	ctx->has_limit_headers = backend_limit_is_nearer(r, l) || limit_headers_set(r, ctx, l);
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;

@@ -228,6 +228,7 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 	if (!key_is_genuine(d, scheme, sent))
 		return false;
 	d->key_text = sent;
+	d->key_security = d->core->contract->schemes[scheme].security;
 	d->verdict->api_key_id = text_copy(d->a, d->key.id);
 	if (!d->token)
 		d->token = &d->key;

@@ -17,6 +17,7 @@ struct consumer {
 	const char *name;
 	const char *scopes; /* separated by spaces */
 	const char *claims; /* a JSON object, with `sub` and `scope` */
+	const char *plan; /* "" if it has none */
 };
 
 static bool scopes_read(struct loader *l, const struct json *v, struct consumer *ret)
@@ -65,7 +66,7 @@ static bool hash_parse(const char *text, unsigned char ret[SHA256_BYTES])
 
 static bool consumer_read(struct loader *l, const struct json *v, struct map *ret)
 {
-	static const char *const names[] = { "name", "keySha256", "scopes", "claims" };
+	static const char *const names[] = { "name", "keySha256", "scopes", "claims", "plan" };
 	struct consumer *c = arena_alloc(l->a, sizeof(*c));
 	unsigned char hash[SHA256_BYTES];
 	size_t n;
@@ -73,6 +74,9 @@ static bool consumer_read(struct loader *l, const struct json *v, struct map *re
 	if (!field_object(l, v, names, ARRAY_LEN(names)) || !field_text(l, v, "name", &c->name) ||
 		!field_list(l, v, "keySha256", MAX_KEYS, &n) || !scopes_read(l, v, c) ||
 		!claims_read(l, v, c))
+		return false;
+	c->plan = "";
+	if (json_get(v, "plan") && !field_text(l, v, "plan", &c->plan))
 		return false;
 	if (!*c->name)
 		return field_bad(l, "name", "a non-empty string");
@@ -114,6 +118,7 @@ enum refusal_id consumer_find(
 	ret->subject = ret->application = ret->application_id = c->name;
 	ret->application_tier = "Unlimited";
 	ret->scope = c->scopes;
+	ret->plan = c->plan;
 	ret->introspected = (struct texts){ c->claims, strlen(c->claims) };
 	ret->payload = json_parse_exact(a, c->claims, ret->introspected.bytes, &ignored);
 	return REFUSAL_NONE;

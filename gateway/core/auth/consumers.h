@@ -1,7 +1,7 @@
 /* Consumers are the clients that a Security of type apiKey declares. They are looked up by the
  * SHA-256 hash of their API keys:
  *
- *   "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}}]
+ *   "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}, "plan": …}]
  *
  * Keys are random and cannot be guessed, so a fast hash without a salt is safe.
  */

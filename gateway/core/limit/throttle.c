@@ -350,6 +350,32 @@ static bool add_documented(const struct verdict *v, struct levels *l)
 	return true;
 }
 
+/* Adds a consumer's plan, under the key that the consumer has without one. A change of the plan
+ * therefore keeps the count. */
+static void add_plan(const struct planned_consumer *c, struct levels *l)
+{
+	static const struct limit of_missing_plan = {
+		.name = "Default", .count = MISSING_PLAN_CALLS, .unit_s = 60, .units = 1
+	};
+	const struct span texts[] = { l->document, span_of(c->name), span_of(c->name),
+		span_of(c->security) };
+	const struct limit *limit =
+		limits_find(&l->throttle->contract->limits, LIMIT_SUBSCRIPTION, c->plan);
+
+	if (!limit)
+		limit = &of_missing_plan;
+	if (condition_holds(limit, &l->facts))
+		add(l, REFUSAL_SUBSCRIPTION_LIMIT, limit,
+			key_hash(l->throttle, l->a, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts)));
+}
+
+static bool subscription_is_limited(const struct caller *who, const struct contract_api *api)
+{
+	if (str_eq(who->subscription_tier, "Default"))
+		return api_limits_callers(api) && !who->consumer.plan;
+	return !is_unlimited(who->subscription_tier);
+}
+
 static bool add_caller(
 	struct throttle *t, const struct caller *who, const struct verdict *v, struct levels *l)
 {
@@ -362,8 +388,9 @@ static bool add_caller(
 			return tier_is_missing(l, who->api_tier);
 		add_api(limit, l);
 	}
-	if (!is_unlimited(who->subscription_tier) &&
-		(api_limits_callers(v->api) || !str_eq(who->subscription_tier, "Default"))) {
+	if (!is_unlimited(who->consumer.plan))
+		add_plan(&who->consumer, l);
+	if (subscription_is_limited(who, v->api)) {
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return tier_is_missing(l, who->subscription_tier);
@@ -595,6 +622,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 			return false;
 		refused = take(t, &l, r->now_s, false);
 	}
+	ret->has_planned_consumer = who->consumer.plan != NULL;
 	remaining_set(a, &(struct counted){ l.uses, l.refusals, l.carried, l.n, refused }, ret);
 	if (refused == l.n)
 		return true;

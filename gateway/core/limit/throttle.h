@@ -5,6 +5,7 @@
  * - rateLimits of the API (900800), which replace Default and Unauthenticated, and of the operation
  *   (900802); each has a counter of its own
  * - subscription (900804): the token's subscribedAPIs, else Default; for application and API
+ * - a consumer's plan (900804), instead of Default; for consumer and API
  * - application (900803): the token's application.tier; for application and user
  * - open (900804), instead of the last two: Unauthenticated; for address and API
  *
@@ -40,6 +41,13 @@ struct core_counters {
 	uint32_t log_id;	     /* see struct window_entry */
 };
 
+/* A consumer that has a plan. Its key may have come beside a token. */
+struct planned_consumer {
+	const char *security;
+	const char *name;
+	const char *plan; /* NULL if the call has no such consumer */
+};
+
 /* Who calls. Texts are "" when nothing is known. */
 struct caller {
 	bool is_known;		   /* false: an operation without security; the address counts */
@@ -53,6 +61,7 @@ struct caller {
 	const char *subscription_tier;
 	const char *api_tier; /* counts where the API's document names none */
 	bool over_quota;      /* the limit of the subscription counts and refuses nothing */
+	struct planned_consumer consumer;
 };
 
 /* counters NULL: own ones. */

@@ -26,7 +26,7 @@ struct window_table;
 enum {
 	WINDOW_WAYS = 16, /* places that a key may have */
 	WINDOW_USES =
-		4 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED, /* counters that one request may need */
+		5 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
 	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
 	WINDOW_LOG_ID_BITS = 29,

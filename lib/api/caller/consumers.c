@@ -21,6 +21,7 @@ struct entry {
 	struct vec hashes;
 	struct vec scopes;
 	const struct json *claims;
+	const char *plan;
 };
 
 const struct field consumer_fields[] = {
@@ -28,6 +29,7 @@ const struct field consumer_fields[] = {
 	{ "keySha256", offsetof(struct entry, hashes), FIELD_STRINGS, 0, 0, 0 },
 	{ "scopes", offsetof(struct entry, scopes), FIELD_STRINGS, 0, 0, 0 },
 	{ "claims", offsetof(struct entry, claims), FIELD_OBJECT, 0, 0, 0 },
+	{ "plan", offsetof(struct entry, plan), FIELD_STRING, 0, 0, 0 },
 };
 
 struct decoder {
@@ -126,6 +128,13 @@ static void claims_check(const struct decoder *d, const struct json *claims)
 			"is longer than %d bytes as JSON; remove some claims", MAX_CLAIMS_BYTES);
 }
 
+static void plan_check(const struct decoder *d, const char *plan)
+{
+	if (!consumer_name_is_valid(plan))
+		finding_add(d->f, FINDING_INVALID_FIELD, field_path(d->f, d->path, "plan"),
+			"is \"%.64s\", expected the name of a RateLimiting of type subscription", plan);
+}
+
 static size_t findings_count(const struct findings *f)
 {
 	return f->all.n + f->left_out;
@@ -160,14 +169,16 @@ static void entry_decode(struct decoder *d, const struct json *v, struct consume
 	scopes_check(d, &e.scopes);
 	if (e.claims)
 		claims_check(d, e.claims);
+	if (e.plan)
+		plan_check(d, e.plan);
 	if (findings_count(d->f) > before)
 		keys_add_invalid(a, v, ret);
 	else
 		json_add(ret->valid,
 			json_prune(json_format(a,
-				"{'name':%s,'keySha256':%j,'scopes':%j,'claims':%j}", e.name,
+				"{'name':%s,'keySha256':%j,'scopes':%j,'claims':%j,'plan':%s}", e.name,
 				json_of_texts(a, &e.hashes),
-				e.scopes.n > 0 ? json_of_texts(a, &e.scopes) : NULL, e.claims)));
+				e.scopes.n > 0 ? json_of_texts(a, &e.scopes) : NULL, e.claims, e.plan)));
 }
 
 /* Returns the result for a list that is refused as a whole: all its keys are invalid. */
@@ -212,4 +223,21 @@ struct consumers consumers_decode(struct findings *f, const struct json *spec)
 		"has %zu bytes as JSON, the limit is %d; remove claims or consumers", bytes,
 		CONSUMERS_MAX_BYTES);
 	return consumers_all_invalid(f->arena, written);
+}
+
+struct vec consumers_plans(struct arena *a, const struct json *list)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct map known = { 0 };
+	struct vec plans = { 0 };
+
+	json_foreach (consumer, list) {
+		const char *plan = json_get_str(consumer, "plan");
+
+		if (!plan || map_get(&known, span_of(plan)))
+			continue;
+		map_set(scratch, &known, span_of(plan), &known);
+		vec_add(a, &plans, arena_dup(a, plan));
+	}
+	return plans;
 }

@@ -11,10 +11,10 @@ enum {
 	CONSUMERS_MAX_BYTES = 768 * 1024, /* as JSON; a Secret has room for this and a deny list */
 };
 
-extern const struct field consumer_fields[4];
+extern const struct field consumer_fields[5];
 
 struct consumers {
-	struct json *valid; /* [{name, keySha256, scopes, claims}], or NULL without the field */
+	struct json *valid; /* [{name, keySha256, scopes, claims, plan}], or NULL without it */
 	struct vec invalid; /* the consumer_key_id (const char *) of each key in an invalid entry */
 };
 
@@ -22,5 +22,8 @@ struct consumers {
 char *consumer_key_id(struct arena *a, const char *name, const char *hash);
 
 struct consumers consumers_decode(struct findings *f, const struct json *spec);
+
+/* Returns the names of the plans (const char *) that a list of consumers has, each once. */
+struct vec consumers_plans(struct arena *a, const struct json *list);
 
 #endif

@@ -18,6 +18,7 @@ struct token token_empty(void)
 		.application_id = "",
 		.application_tier = "",
 		.api_tier = "",
+		.plan = "",
 		.scope = "" };
 }
 

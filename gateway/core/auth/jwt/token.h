@@ -42,6 +42,7 @@ struct token {
 	const char *application_id; /* without has_application: the OAuth client's id */
 	const char *application_tier;
 	const char *api_tier;	    /* of the API that is called, unless its document names one */
+	const char *plan;	    /* of a consumer */
 	const char *scope;	    /* words between blanks; from a text or a list of words */
 	struct texts subscribed;    /* name, version, tier, gateway, name, … */
 	struct texts introspected;  /* all claims as JSON: the key manager's, or a consumer's */
