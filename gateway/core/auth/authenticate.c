@@ -4,7 +4,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/auth/jwt/token_cache.h"
-#include "gateway/core/auth/misplaced_key.h"
+#include "gateway/core/auth/hints.h"
 #include "gateway/core/auth/permission.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"

@@ -1,5 +1,6 @@
 #include "gateway/core/auth/challenge.h"
 
+#include "gateway/core/auth/hints.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -94,8 +95,10 @@ void challenges_add(struct decision *d)
 	const struct verdict *v = d->verdict;
 	const bool lacks_scope = v->refusal == REFUSAL_SCOPE || v->refusal == REFUSAL_OPAQUE_SCOPE;
 
-	if (v->status == 401)
+	if (v->status == 401) {
+		missing_credentials_explain(d);
 		login_challenges_add(d);
+	}
 	/* mcp_challenge_add writes this challenge for a tool call, with further parameters. */
 	if (lacks_scope && !d->mcp && operation_accepts_bearer(d))
 		scope_challenge_add(d);

@@ -13,7 +13,7 @@ static void without_credentials_they_are_missing(void **state)
 	body_is(&v, 401,
 		"{\"fault\":{\"code\":900902, \"message\":\"Missing Credentials\", "
 		"\"description\":\"Missing Credentials. Make sure your API request provides required "
-		"credentials\"}}");
+		"credentials: send a Bearer token in the header authorization\"}}");
 	assert_string_equal(v.content_type, "application/json");
 	decide(core, *state, METHOD_GET, "/store/v1/products", "", NOW, &v);
 	is_fault(&v, 401, 900902);

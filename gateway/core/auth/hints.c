@@ -1,4 +1,4 @@
-#include "gateway/core/auth/misplaced_key.h"
+#include "gateway/core/auth/hints.h"
 
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/credentials.h"
@@ -100,4 +100,85 @@ void misplaced_key_explain(struct decision *d)
 		fault_describe(d->a, v->refusal,
 			arena_printf(d->a, "An API key was sent as an access token. %s", remedy),
 			v);
+}
+
+static bool entry_has_several_keys(const struct contract_operation *op, uint32_t entry)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < op->n_requirements; i++)
+		n += op->requirements[i].is_key && op->requirements[i].entry == entry;
+	return n > 1;
+}
+
+static const char *key_describe(const struct decision *d, const struct contract_requirement *r)
+{
+	const struct key_location k =
+		entry_has_several_keys(d->verdict->operation, r->entry)
+			? scheme_key_location(&d->core->contract->schemes[r->schemes[0]])
+			: key_location_of(d, r->schemes[0]);
+
+	if (k.in == KEY_IN_COOKIE)
+		return arena_printf(d->a, "an API key in the cookie %s", k.cookie ? k.cookie : k.name);
+	return arena_printf(d->a, "an API key in the %s %s",
+		k.in == KEY_IN_QUERY ? "query parameter" : "header", k.name);
+}
+
+static const char *requirement_describe(
+	const struct decision *d, const struct contract_requirement *r)
+{
+	bool has_tokens = r->n_issuers > 0;
+	bool has_users = false;
+	const char *credential;
+
+	if (r->is_key)
+		return key_describe(d, r);
+	for (size_t i = 0; i < r->n_schemes; i++) {
+		const enum scheme_type type = d->core->contract->schemes[r->schemes[i]].type;
+
+		has_tokens |= type == SCHEME_OAUTH;
+		has_users |= type == SCHEME_BASIC;
+	}
+	if (!has_users)
+		credential = "a Bearer token";
+	else
+		credential = has_tokens ? "a Bearer token or Basic credentials" : "Basic credentials";
+	return arena_printf(d->a, "%s in the header %s", credential, d->route.api->auth_header);
+}
+
+/* Describes each entry of the operation's `security`, and leaves out repetitions. */
+static struct vec alternatives_list(const struct decision *d)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	struct vec alternatives = { 0 };
+	char *text = NULL;
+
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+
+		text = arena_printf(d->a, "%s%s%s", text ? text : "", text ? " and " : "",
+			requirement_describe(d, r));
+		if (i + 1 < op->n_requirements && r[1].entry == r->entry)
+			continue;
+		if (!vec_has_str(&alternatives, text))
+			vec_add(d->a, &alternatives, text);
+		text = NULL;
+	}
+	return alternatives;
+}
+
+void missing_credentials_explain(struct decision *d)
+{
+	struct verdict *v = d->verdict;
+	const char *description = fault_find(refusals[REFUSAL_NO_CREDENTIALS].code)->description;
+
+	/* Another description is more specific. The endpoint /apikey has no operation. */
+	if (!v->operation || v->description != description)
+		return;
+	const struct vec alternatives = alternatives_list(d);
+
+	vec_foreach (const char *, text, &alternatives)
+		description = arena_printf(
+			d->a, "%s%s%s", description, text_i == 0 ? ": send " : ", or ", text);
+	fault_describe(d->a, v->refusal, description, v);
 }
