@@ -27,6 +27,7 @@ struct arena;
 #define STAGE_BUNDLE_PREFIX "bundle."
 #define STAGE_ENVIRONMENT "environment"
 #define STAGE_BASE_PATHS "base-paths"
+#define STAGE_NESTING "nesting"	  /* see stage/footprint.h; pods do not read it */
 #define STAGE_BACKENDS "backends" /* see rollout/backend_wait.h */
 #define STAGE_LEAVING "leaving"	  /* makes the pods close the connections of the member's clients */
 

@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/ingress.h"
 #include "api-svc/expose/route_kinds.h"
+#include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/http/members.h"
@@ -51,40 +52,75 @@ static const struct json *members_of(const struct inputs *in, const char *gatewa
 		"members", NULL);
 }
 
-static bool path_is_admitted(const struct inputs *in, const char *path)
+static const struct json *own_entry(const struct inputs *in, const char *gateway)
 {
-	json_foreach (member, members_of(in, in->api.shared_gateway))
-		json_foreach (admitted, json_get(member, "basePaths"))
-			if (str_eq(json_get_str(member, "name"), in->name) &&
-				str_eq(json_str(admitted), str_eq(path, "") ? "/" : path))
-				return true;
-	return false;
+	json_foreach (member, members_of(in, gateway))
+		if (str_eq(json_get_str(member, "name"), in->name))
+			return member;
+	return NULL;
 }
 
-bool member_routes_are_admitted(const struct inputs *in)
+static bool member_has_hosts(const struct json *member, const struct vec *hosts)
 {
-	for (size_t i = 0; in->api.shared_gateway && i < in->scan.n_documents; i++)
-		if (!path_is_admitted(in, in->scan.documents[i].base_path))
+	vec_foreach (const char *, host, hosts)
+		if (!json_has_str(json_get(member, "hosts"), host))
 			return false;
 	return true;
 }
 
-static bool route_reaches(const struct route *r, const struct json *member)
+bool member_routes_are_admitted(const struct inputs *in)
 {
-	json_foreach (taken, json_get(member, "basePaths"))
-		for (size_t i = 0; i < r->n_paths; i++)
-			if (base_paths_overlap(r->paths[i], json_str(taken)))
-				return true;
+	if (!in->api.shared_gateway)
+		return true;
+	const struct json *own = own_entry(in, in->api.shared_gateway);
+	const struct vec hosts = routes_wanted_hosts(in);
+
+	for (size_t i = 0; i < in->scan.n_documents; i++) {
+		const char *path = in->scan.documents[i].base_path;
+
+		if (!json_has_str(json_get(own, "basePaths"), str_eq(path, "") ? "/" : path))
+			return false;
+	}
+	return json_len(json_get(own, "hosts")) == hosts.n && member_has_hosts(own, &hosts);
+}
+
+/* Returns whether the API holds a path of its route, and so does not pass these calls on to a
+ * member above it. */
+static bool path_is_held(const struct json *own, const char *path)
+{
+	json_foreach (held, json_get(own, "basePaths"))
+		if (*path && base_path_contains(json_str(held), routes_resource_path(path)))
+			return true;
 	return false;
+}
+
+/* A route may lead to a member below it that has the same hosts. */
+static bool route_exposes(
+	struct arena *a, const struct route *r, const struct json *own, const struct json *member)
+{
+	struct vec hosts = { 0 };
+
+	json_foreach (taken, json_get(member, "basePaths"))
+		for (size_t i = 0; i < r->n_paths; i++) {
+			if (!base_paths_overlap(r->paths[i], json_str(taken)))
+				continue;
+			if (!path_is_held(own, r->paths[i]))
+				return true;
+			if (base_path_contains(r->paths[i], json_str(taken)))
+				routes_list_hosts(a, r, &hosts);
+		}
+	return !member_has_hosts(member, &hosts);
 }
 
 struct check member_route_check(const struct inputs *in, const char *gateway, const struct route *r)
 {
+	const struct json *own = own_entry(in, gateway);
+
 	json_foreach (member, members_of(in, gateway))
-		if (!str_eq(json_get_str(member, "name"), in->name) && route_reaches(r, member))
+		if (member != own && route_exposes(in->arena, r, own, member))
 			return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
 				PATIENCE_PRUNE,
-				"%s %s would reach API \"%s\" in SharedGateway \"%s\"; give one of the APIs another base path",
+				"%s %s would reach API \"%s\" in SharedGateway \"%s\"; give both APIs the same host, or one of them another base path",
 				kind_info(r->kind)->kind, r->name, json_get_str(member, "name"),
 				gateway);
 	return CHECK_NONE;

@@ -1,8 +1,9 @@
 /* Keeps the route of a member from reaching the other members of its SharedGateway.
  *
  * A member's Service selects pods that serve all members, so only the route's paths separate them.
- * A route is therefore written only after the SharedGateway has given the member its base paths,
- * and is withdrawn if one of its paths belongs to another member.
+ * A route is therefore written only after the SharedGateway has given the member its base paths
+ * and hosts. It is withdrawn if it leads to another member, unless that one lies below it and has
+ * the same hosts.
  */
 #ifndef API_SVC_EXPOSE_MEMBER_ROUTES_H
 #define API_SVC_EXPOSE_MEMBER_ROUTES_H
@@ -17,8 +18,8 @@ struct route;
 /* Refuses a member whose route needs something that the shared pods cannot provide. */
 void member_routes_read(struct inputs *in);
 
-/* Returns whether the API's SharedGateway has given it all its base paths. An API that wants its
- * own pods needs no admission. */
+/* Returns whether the API's SharedGateway has given it its base paths and hosts. An API that wants
+ * its own pods needs no admission. */
 bool member_routes_are_admitted(const struct inputs *in);
 
 /* Returns a failed check Exposed if the route would reach another member of that SharedGateway, and

@@ -190,3 +190,33 @@ struct vec routes_by_host(struct arena *a, const struct route *r)
 		}
 	return ret;
 }
+
+void routes_list_hosts(struct arena *a, const struct route *r, struct vec *ret)
+{
+	const struct json *parent = json_first(json_path(r->body, "spec", "parentRefs", NULL));
+	const char *listener = json_get_str(parent, "sectionName");
+	const char *gateway = "";
+	const struct vec all = routes_by_host(a, r);
+
+	if (parent)
+		gateway = arena_printf(a, " at Gateway %s/%s%s%s",
+			json_get_str(parent, "namespace"), json_get_str(parent, "name"),
+			listener ? "/" : "", listener ? listener : "");
+	vec_foreach (const struct route *, one, &all) {
+		char *host = arena_printf(a, "%s for %s%s", kind_info(r->kind)->kind,
+			str_empty(one->host) ? "*" : one->host, gateway);
+
+		if (!vec_has_str(ret, host))
+			vec_add(a, ret, host);
+	}
+}
+
+struct vec routes_wanted_hosts(const struct inputs *in)
+{
+	struct vec routes = { 0 }, hosts = { 0 };
+
+	routes_wanted(in, &routes);
+	vec_foreach (const struct route *, r, &routes)
+		routes_list_hosts(in->arena, r, &hosts);
+	return hosts;
+}

@@ -55,4 +55,11 @@ const char *routes_port(const struct json *object);
 /* During a handover, an existing object of that kind calls the port. KIND_NONE: of any kind. */
 bool routes_live_call(const struct inputs *in, enum kind kind, const char *port);
 
+/* Adds a text (const char *) for each way in which callers reach the route, such as "Ingress for
+ * shop.example". Two routes with the same text serve the same callers. */
+void routes_list_hosts(struct arena *a, const struct route *r, struct vec *ret);
+
+/* Returns these texts for all wanted routes. */
+struct vec routes_wanted_hosts(const struct inputs *in);
+
 #endif

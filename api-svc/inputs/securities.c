@@ -92,7 +92,8 @@ struct callers {
 };
 
 /* Reads a policy with an empty list in place of its consumers. They can take several megabytes in
- * each reconcile, and only their presence, scopes and plans matter here. ret_callers may be NULL. */
+ * each reconcile, and only their presence, scopes and plans matter here. ret_callers may be NULL.
+ */
 static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret,
 	struct callers *ret_callers)
 {

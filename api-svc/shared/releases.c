@@ -5,9 +5,9 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/shared/members.h"
+#include "api-svc/shared/neighbours.h"
 #include "api-svc/shared/packs.h"
 #include "api-svc/stage/release.h"
-#include "gateway/core/http/members.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/edit.h"
@@ -36,11 +36,12 @@ struct offer {
 	bool is_refused;     /* the member has seen a refusal of its candidate */
 	const char *leaving; /* the entry STAGE_LEAVING, or NULL */
 
-	struct pack *pack;  /* NULL if the member is in none */
-	size_t bytes;	    /* its share of that pack */
-	struct vec paths;   /* const char *: the base paths that it holds */
-	struct json *files; /* the admitted files */
-	const char *reason; /* why a revision is refused, or NULL */
+	struct pack *pack; /* NULL if the member is in none */
+	size_t bytes;	   /* its share of that pack */
+	struct neighbour neighbour;
+	const struct footprint *admitted; /* the newest that is, or NULL */
+	struct json *files;		  /* the admitted files */
+	const char *reason;		  /* why a revision is refused, or NULL */
 	const char *message;
 };
 
@@ -50,67 +51,59 @@ struct packing {
 	struct vec offers; /* struct offer * */
 };
 
-/* ---- base paths ---- */
+/* ---- footprints ---- */
 
-static void paths_add(struct arena *a, const struct stage *stage, struct vec *ret)
+/* Returns false, and refuses the offer, if the footprint conflicts with another member's. Hosts are
+ * compared only for a candidate, so that no member loses the revision that it serves. */
+static bool footprint_is_free(
+	const struct packing *g, struct offer *o, const struct footprint *f, bool is_candidate)
 {
-	const char *text = stage_file(a, stage, STAGE_BASE_PATHS);
+	struct arena *a = g->in->arena;
 
-	while (!str_empty(text)) {
-		const size_t n = strcspn(text, "\n");
-		char *path = arena_dupn(a, text, n);
-
-		if (!vec_has_str(ret, path))
-			vec_add(a, ret, path);
-		text += n + strspn(text + n, "\n");
-	}
-}
-
-static const char *overlap_find(const struct vec *paths, const char *path)
-{
-	vec_foreach (const char *, held, paths)
-		if (base_paths_overlap(held, path))
-			return held;
-	return NULL;
-}
-
-/* Returns false, and refuses the offer, if another member holds an overlapping path. */
-static bool path_is_free(const struct packing *g, struct offer *o, const char *path)
-{
 	vec_foreach (const struct offer *, other, &g->offers) {
-		const char *held = other == o ? NULL : overlap_find(&other->paths, path);
+		if (other == o)
+			continue;
+		const char *conflict = neighbour_paths_conflict(a, f, &other->neighbour);
 
-		if (!held)
+		if (!conflict && is_candidate)
+			conflict = neighbour_hosts_conflict(a, &o->neighbour, &other->neighbour);
+		if (!conflict)
 			continue;
 		o->reason = REASON_BASE_PATH_TAKEN;
-		o->message = arena_printf(g->in->arena,
-			"base path %.200s overlaps %.200s of API \"%s\" in SharedGateway \"%s\"; %s",
-			path, held, other->member->name, g->in->name,
-			str_eq(path, "/") || str_eq(held, "/")
-				? API_ROOT_MEMBER_REMEDY
-				: "change spec.basePath or spec.sharedGateway");
+		o->message = arena_printf(a, "in SharedGateway \"%s\", %s", g->in->name, conflict);
 		return false;
 	}
 	return true;
 }
 
-/* Lets the member keep the packed base paths that it still wants. If two replicas of api-svc have
- * packed a path for two members, the older API keeps it. */
-static void paths_keep(const struct packing *g, struct offer *o, const struct json *packed)
+static void footprint_hold(struct arena *a, struct offer *o, const struct footprint *f)
+{
+	struct footprint *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = *f;
+	vec_add(a, &o->neighbour.held, copy);
+}
+
+/* Lets the member keep the packed footprints, with those base paths that it still wants. If two
+ * replicas of api-svc have packed a path for two members, the older API keeps it. */
+static void footprints_keep(const struct packing *g, struct offer *o, const struct json *packed)
 {
 	struct arena *a = g->in->arena;
-	const struct stage accepted = stage_of_data(a, packed, false);
-	const struct stage candidate = stage_of_data(a, packed, true);
-	struct vec held = { 0 };
-	struct vec wanted = { 0 };
+	const struct stage stages[] = { stage_of_data(a, packed, false),
+		stage_of_data(a, packed, true) };
 
-	paths_add(a, &accepted, &held);
-	paths_add(a, &candidate, &held);
-	paths_add(a, &o->accepted, &wanted);
-	paths_add(a, &o->candidate, &wanted);
-	vec_foreach (char *, path, &held)
-		if (vec_has_str(&wanted, path) && path_is_free(g, o, path))
-			vec_add(a, &o->paths, path);
+	for (size_t i = 0; i < ARRAY_LEN(stages); i++) {
+		struct footprint f = footprint_read(a, &stages[i]);
+		struct vec wanted = { 0 };
+
+		vec_foreach (char *, path, &f.paths.base)
+			if (vec_has_str(&o->neighbour.accepted.paths.base, path) ||
+				vec_has_str(&o->neighbour.newest.paths.base, path))
+				vec_add(a, &wanted, path);
+		f.paths.base = wanted;
+		if (wanted.n > 0 && footprint_is_free(g, o, &f, false))
+			footprint_hold(a, o, &f);
+	}
 }
 
 /* ---- admission ---- */
@@ -140,7 +133,11 @@ static struct offer *offer_read(const struct packing *g, struct member *m)
 	o->candidate.is_policy_update = meta_annotation(secret, ANNOTATION_POLICY_UPDATE) != NULL;
 	o->is_refused = str_eq(meta_annotation(secret, ANNOTATION_CANDIDATE), "refused");
 	o->leaving = json_get_str(data, STAGE_LEAVING);
-	paths_keep(g, o, packed);
+	o->neighbour = (struct neighbour){ .name = m->name,
+		.accepted = footprint_read(in->arena, &o->accepted),
+		.newest = footprint_read(
+			in->arena, o->candidate.text ? &o->candidate : &o->accepted) };
+	footprints_keep(g, o, packed);
 	return o;
 }
 
@@ -220,33 +217,43 @@ static struct json *candidate_fit(const struct packing *g, struct offer *o)
 static void revision_admit(const struct packing *g, struct offer *o, bool is_candidate)
 {
 	const struct stage *stage = is_candidate ? &o->candidate : &o->accepted;
-	struct arena *a = g->in->arena;
-	struct vec paths = { 0 };
+	const struct footprint *f = is_candidate ? &o->neighbour.newest : &o->neighbour.accepted;
 
-	if (!stage->text || !stage->revision || !stage->files)
+	if (!stage->text || !stage->revision || !stage->files ||
+		!footprint_is_free(g, o, f, is_candidate))
 		return;
-	paths_add(a, stage, &paths);
-	vec_foreach (const char *, path, &paths)
-		if (!path_is_free(g, o, path))
-			return;
 	struct json *files = is_candidate ? candidate_fit(g, o) : accepted_fit(g, o);
 
 	if (!files)
 		return;
-	paths_add(a, stage, &o->paths);
+	footprint_hold(g->in->arena, o, f);
+	o->admitted = f;
 	o->files = files;
 	o->reason = o->message = NULL;
+}
+
+static struct json *base_paths_list(struct arena *a, const struct offer *o)
+{
+	struct json *paths = json_array(a);
+
+	vec_foreach (const struct footprint *, f, &o->neighbour.held)
+		vec_foreach (const char *, path, &f->paths.base)
+			if (!json_has_str(paths, path))
+				json_add_str(a, paths, path);
+	return paths;
 }
 
 static struct json *offer_status(struct arena *a, const struct offer *o)
 {
 	const char *revision = o->candidate.text ? o->candidate.revision : o->accepted.revision;
+	const struct vec *hosts = o->admitted ? &o->admitted->hosts : NULL;
 
-	return json_prune(
-		json_format(a, "{'name':%s,'revision':%s,'reason':%s,'message':%s,'basePaths':%j}",
-			o->member->name,
-			revision ? arena_printf(a, "%.*s", STAGE_REVISION_DIGITS, revision) : NULL,
-			o->reason, o->message, o->files ? json_of_texts(a, &o->paths) : NULL));
+	return json_prune(json_format(a,
+		"{'name':%s,'revision':%s,'reason':%s,'message':%s,'basePaths':%j,'hosts':%j}",
+		o->member->name,
+		revision ? arena_printf(a, "%.*s", STAGE_REVISION_DIGITS, revision) : NULL,
+		o->reason, o->message, o->files ? base_paths_list(a, o) : NULL,
+		hosts && hosts->n > 0 ? json_of_texts(a, hosts) : NULL));
 }
 
 /* Space that a member gives up is free for the others in the next reconcile, which follows every

@@ -1,4 +1,4 @@
-/* Packs the members' releases, and refuses those that overlap another member or do not fit.
+/* Packs the members' releases, and refuses those that conflict with a neighbour or do not fit.
  *
  * A member never moves to another pack: a kubelet fetches the packs one by one, so pods could lose
  * the member for a moment. */

@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "api-svc/expose/routes.h"
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/variables.h"
+#include "api-svc/stage/footprint.h"
 #include "api-svc/workload/target_endpoints.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
@@ -22,31 +24,27 @@ static void file_add(struct arena *a, struct json *files, const char *name, cons
 		json_set_str(a, files, name, base64_encode(a, text, strlen(text)));
 }
 
-static const char *base_paths_text(struct arena *a, const struct contract *c)
-{
-	const char *text = "";
-
-	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
-		text = arena_printf(a, "%s%s\n", text, *api->base_path ? api->base_path : "/");
-	return text;
-}
-
 struct stage release_make(const struct inputs *in, const struct build *b)
 {
 	struct arena *a = in->arena;
 	const struct json *variables = variables_for_backends(in);
-	const char *hash = json_sha256(
-		a, json_format(a, "[%s,%s,%j]", b->documents_sha256, b->stage, variables));
+	const struct footprint footprint = { member_paths_of(a, b->contract),
+		routes_wanted_hosts(in) };
+	struct json *hashed =
+		json_format(a, "[%s,%s,%j]", b->documents_sha256, b->stage, variables);
 	struct json *files = json_object(a);
 
+	/* The SharedGateway can refuse other hosts, so these make another revision. */
+	vec_foreach (const char *, host, &footprint.hosts)
+		json_add_str(a, hashed, host);
 	json_set_str(a, files, arena_printf(a, STAGE_BUNDLE_PREFIX "%s", b->documents_sha256),
 		b->bundle);
 	file_add(a, files, STAGE_ENVIRONMENT,
 		json_first(variables) ? json_canonical(a, variables) : NULL);
-	file_add(a, files, STAGE_BASE_PATHS, base_paths_text(a, b->contract));
+	footprint_write(a, &footprint, files);
 	file_add(a, files, STAGE_BACKENDS, targets_urls(in));
 	return (struct stage){ .text = b->stage,
-		.revision = arena_dupn(a, hash, STAGE_REVISION_DIGITS),
+		.revision = arena_dupn(a, json_sha256(a, hashed), STAGE_REVISION_DIGITS),
 		.documents_sha256 = b->documents_sha256,
 		.files = files };
 }

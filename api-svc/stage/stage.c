@@ -79,7 +79,8 @@ static const struct json *files_read(
 	struct arena *a, const struct json *data, const char *documents_sha256, bool is_candidate)
 {
 	const char *bundle = arena_printf(a, STAGE_BUNDLE_PREFIX "%.64s", documents_sha256);
-	const char *const names[] = { bundle, STAGE_ENVIRONMENT, STAGE_BASE_PATHS, STAGE_BACKENDS };
+	const char *const names[] = { bundle, STAGE_ENVIRONMENT, STAGE_BASE_PATHS, STAGE_NESTING,
+		STAGE_BACKENDS };
 	struct json *files = json_object(a);
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)

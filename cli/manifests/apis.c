@@ -39,6 +39,7 @@ struct api_checker {
 	struct reader r;
 	struct place place; /* names the API in diagnostics */
 	struct inputs in;
+	struct member_paths member_paths; /* empty unless it is a member that compiles */
 	const char *namesake; /* the operator's message about a backend with the API's name */
 	struct json *notes;   /* a set, as the keys of an object; NULL if objects are not checked */
 };
@@ -185,16 +186,18 @@ static void contract_check(
 	contract = toolkit_compile(scratch, &in, &found);
 	if (!contract)
 		return;
-	if (k->in.api.shared_gateway)
+	if (k->in.api.shared_gateway) {
 		member_validate_features(&k->in, contract);
+		k->member_paths = member_paths_of(k->r.a, contract);
+	}
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
 	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
 		if (!str_eq(d->code, "GuardCannotBeMet") && !str_eq(d->code, "PlanNotFound"))
 			continue;
 		r.document = arena_dup(r.a, d->document);
-		reader_warn(&r, d->code,
-			(struct place){ .path = arena_dup(r.a, d->path) }, "%s", d->message);
+		reader_warn(&r, d->code, (struct place){ .path = arena_dup(r.a, d->path) }, "%s",
+			d->message);
 	}
 }
 
@@ -328,42 +331,37 @@ static void name_check(struct api_checker *k, const struct cluster *c)
 		reader_warn(&k->r, "NameConflict", place, "%s", k->namesake);
 }
 
-/* A base path of a member of a SharedGateway. */
-struct member_path {
+/* A member of a SharedGateway that was checked earlier. */
+struct checked_member {
 	struct ref gateway;
-	const char *api;
-	const char *path;
+	const char *name;
+	struct member_paths paths;
 };
 
-/* Refuses a base path that overlaps one of an earlier member, and adds it to `taken`. */
-static void member_path_check(struct api_checker *k, const char *path, struct vec *taken)
+/* Refuses a member whose paths conflict with those of an earlier one, and adds it to `members`. Its
+ * hosts are not compared, because they depend on the operator's configuration. */
+static void member_paths_check(struct api_checker *k, struct vec *members)
 {
-	struct member_path *own = arena_alloc(k->r.a, sizeof(*own));
+	if (k->member_paths.base.n == 0)
+		return;
+	struct checked_member *own = arena_alloc(k->r.a, sizeof(*own));
 
-	*own = (struct member_path){ { KIND_SHARED_GATEWAY, k->in.ns, k->in.api.shared_gateway },
-		k->in.name, path };
-	vec_foreach (const struct member_path *, other, taken)
-		if (ref_eq(other->gateway, own->gateway) && !str_eq(other->api, own->api) &&
-			base_paths_overlap(other->path, path))
+	*own = (struct checked_member){ { KIND_SHARED_GATEWAY, k->in.ns, k->in.api.shared_gateway },
+		k->in.name, k->member_paths };
+	vec_foreach (const struct checked_member *, other, members) {
+		if (!ref_eq(other->gateway, own->gateway))
+			continue;
+		const char *conflict =
+			member_paths_conflict(k->r.a, &own->paths, &other->paths, other->name);
+
+		if (conflict)
 			reader_refuse(&k->r, "InvalidObject", field_place(k, "spec.sharedGateway"),
-				"base path %.200s/ overlaps %.200s/ of the member \"%s\"; %s", path,
-				other->path, other->api,
-				*path && *other->path
-					? "give one of them another base path or gateway"
-					: API_ROOT_MEMBER_REMEDY);
-	vec_add(k->r.a, taken, own);
+				"%s", conflict);
+	}
+	vec_add(k->r.a, members, own);
 }
 
-static void member_paths_check(struct api_checker *k, struct vec *taken)
-{
-	const struct inputs *in = &k->in;
-
-	for (size_t i = 0; in->api.shared_gateway && i < in->scan.n_documents; i++)
-		if (in->scan.documents[i].base_path)
-			member_path_check(k, in->scan.documents[i].base_path, taken);
-}
-
-static void api_check(struct manifest_set *set, const struct manifest *m, struct vec *member_paths,
+static void api_check(struct manifest_set *set, const struct manifest *m, struct vec *members,
 	struct toolkit_diagnostics *ret)
 {
 	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
@@ -382,7 +380,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	diagnostics_add(&k.r, &build.diagnostics, false);
 	findings_check(&k);
 	name_check(&k, c);
-	member_paths_check(&k, member_paths);
+	member_paths_check(&k, members);
 	drain_check(&k);
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
@@ -412,12 +410,12 @@ size_t apis_check(struct arena *a, const struct vec *manifests, bool with_object
 	struct toolkit_diagnostics *ret)
 {
 	struct manifest_set set = { a, manifests, .notes = with_objects ? json_object(a) : NULL };
-	struct vec member_paths = { 0 };
+	struct vec members = { 0 };
 	size_t n = 0;
 
 	vec_foreach (const struct manifest *, m, manifests)
 		if (manifest_is_api(m)) {
-			api_check(&set, m, &member_paths, ret);
+			api_check(&set, m, &members, ret);
 			n++;
 		} else if (ref_of(m->object).kind == KIND_SHARED_GATEWAY &&
 			   ref_of(m->object).name) {

@@ -21,7 +21,8 @@ struct limits limits_compile(
 	struct arena *a, const struct vec *models, const struct policies *p, bool all_resources);
 
 /* Warns of each plan of a consumer that the contract lacks. */
-void limits_check_plans(struct reader *r, const struct toolkit_inputs *in, const struct contract *c);
+void limits_check_plans(
+	struct reader *r, const struct toolkit_inputs *in, const struct contract *c);
 
 /* What the contract says; "Unlimited" is no tier. */
 struct tier limits_tier(const struct limits *l, const struct model_tier *t);

@@ -300,6 +300,10 @@ spec:
                         type: array
                         description: The base paths that the API holds in this gateway.
                         items: {type: string}
+                      hosts:
+                        type: array
+                        description: The hosts at which the API may have an Ingress or another route.
+                        items: {type: string}
                 packs:
                   type: object
                   description: The Secrets in which the pods get the members' documents, settings and credentials.

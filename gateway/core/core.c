@@ -373,7 +373,8 @@ static bool is_within_limits(struct decision *d)
 		who.over_quota = t->over_quota;
 		who.subscription_tier = *tier ? tier : "Default";
 		if (d->key_security && !str_empty(d->key.plan))
-			who.consumer = (struct planned_consumer){ d->key_security, d->key.subject, d->key.plan };
+			who.consumer = (struct planned_consumer){ d->key_security, d->key.subject,
+				d->key.plan };
 		if (d->verdict->key_id.n > 0)
 			d->verdict->plan = arena_dup(d->a, tier);
 	}

@@ -60,9 +60,9 @@ struct decision {
 	struct token_parts parts;
 	struct token user; /* a user with a password, a fresh introspection, or a copy of a token */
 	struct token key;  /* the last API key */
-	struct span key_text;		      /* as it was sent */
-	const char *key_security; /* that knows the key; NULL if this try has accepted none */
-	const struct token *token;	      /* in parts, in the cache, user or key */
+	struct span key_text;	   /* as it was sent */
+	const char *key_security;  /* that knows the key; NULL if this try has accepted none */
+	const struct token *token; /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */
 	size_t scheme;			      /* that knows the caller, if issuer is NULL */
 	bool is_opaque;			      /* a key manager knows the token */

@@ -123,10 +123,6 @@ bool api_sets_variable(const void *api, const char *name);
  * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);
 
-/* Ends a message about a member of a SharedGateway whose base path is "/". */
-#define API_ROOT_MEMBER_REMEDY                                                                     \
-	"a member at / leaves no room for others, so set its spec.basePath, or give it its own gateway and host name"
-
 /* Returns the number of documents in the API's image. A stub counts as one. */
 size_t api_document_count(const struct api *api);
 

@@ -17,7 +17,7 @@ struct consumer {
 	const char *name;
 	const char *scopes; /* separated by spaces */
 	const char *claims; /* a JSON object, with `sub` and `scope` */
-	const char *plan; /* "" if it has none */
+	const char *plan;   /* "" if it has none */
 };
 
 static bool scopes_read(struct loader *l, const struct json *v, struct consumer *ret)

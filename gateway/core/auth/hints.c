@@ -119,7 +119,8 @@ static const char *key_describe(const struct decision *d, const struct contract_
 			: key_location_of(d, r->schemes[0]);
 
 	if (k.in == KEY_IN_COOKIE)
-		return arena_printf(d->a, "an API key in the cookie %s", k.cookie ? k.cookie : k.name);
+		return arena_printf(
+			d->a, "an API key in the cookie %s", k.cookie ? k.cookie : k.name);
 	return arena_printf(d->a, "an API key in the %s %s",
 		k.in == KEY_IN_QUERY ? "query parameter" : "header", k.name);
 }
@@ -142,7 +143,8 @@ static const char *requirement_describe(
 	if (!has_users)
 		credential = "a Bearer token";
 	else
-		credential = has_tokens ? "a Bearer token or Basic credentials" : "Basic credentials";
+		credential =
+			has_tokens ? "a Bearer token or Basic credentials" : "Basic credentials";
 	return arena_printf(d->a, "%s in the header %s", credential, d->route.api->auth_header);
 }
 

@@ -1,9 +1,13 @@
-/* Selects the member of a shared gateway that gets a request.
+/* Selects the member of a shared gateway that gets a request, and decides which members can stand
+ * beside each other.
  *
- * A member claims its base paths and the paths of its MCP metadata. The claims of two members never
- * overlap, so the first segments of a path decide. The member's own router then judges the whole
- * target, and refuses every dot segment. A proxy in front of the gateway therefore cannot read an
- * accepted path as that of another member.
+ * A member claims its base paths and the paths of its MCP metadata, and the longest claim wins. A
+ * base path may lie below another member's only where that member has vacated it with a hidden
+ * route. The outer member then answers 404 while the inner one is missing, and refuses the other
+ * spellings of the hidden path.
+ *
+ * The member's own router judges the whole target, and refuses every dot segment. A proxy in front
+ * of the gateway therefore cannot read an accepted path as that of another member.
  */
 #ifndef GATEWAY_CORE_HTTP_MEMBERS_H
 #define GATEWAY_CORE_HTTP_MEMBERS_H
@@ -11,25 +15,42 @@
 #include <stdbool.h>
 
 #include "lib/base/span.h"
+#include "lib/base/vec.h"
 
 struct arena;
 struct contract;
 struct member_table;
 
-/* Returns whether the base paths are equal or one is below the other. Letter case is ignored,
- * because some proxies ignore it. The root is "" or "/". */
+/* Returns whether `inner` equals `outer` or lies below it. Letter case is ignored, because some
+ * proxies ignore it. The root is "" or "/". */
+bool base_path_contains(const char *outer, const char *inner);
 bool base_paths_overlap(const char *x, const char *y);
 
-/* Returns a claim of `c` that overlaps a claim of `other`, or NULL if there is none. */
-const char *contract_find_overlap(
-	struct arena *a, const struct contract *c, const struct contract *other);
+/* The paths (const char *) of one revision of a member. The root is "/". */
+struct member_paths {
+	struct vec base;
+	struct vec vacated; /* every call at or below these gets 404 */
+};
+
+struct member_paths member_paths_of(struct arena *a, const struct contract *c);
+
+/* Returns NULL if a member with the paths `own` can stand beside the API `name`, which has the
+ * paths `other`. Otherwise it returns a message with the conflict and its remedy. */
+const char *member_paths_conflict(struct arena *a, const struct member_paths *own,
+	const struct member_paths *other, const char *name);
+
+/* Works like member_paths_conflict, and also compares the paths of MCP metadata. */
+const char *member_contracts_conflict(struct arena *a, const struct contract *own,
+	const struct contract *other, const char *name);
 
 struct member_table *member_table_new(struct arena *a);
 
-/* These add one path, or all claims of a contract. `member` must not be NULL. */
-void member_table_add_path(struct arena *a, struct member_table *t, struct span path, void *member);
+/* Adds all claims of a contract. `member` must not be NULL. */
 void member_table_add(
 	struct arena *a, struct member_table *t, const struct contract *c, void *member);
+
+/* Adds a path of a member that has no contract. A contract's claim to that path has precedence. */
+void member_table_add_path(struct arena *a, struct member_table *t, struct span path, void *member);
 
 /* Returns the member that claims a request target, which is given as it was sent. Returns NULL if
  * there is none, and for "/health" and "/health/", which belong to the pod. */

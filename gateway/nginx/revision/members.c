@@ -5,8 +5,7 @@
 /* The paths of named members. Only the event loop uses them. */
 static struct {
 	struct arena *arena; /* NULL if there are no such members */
-	struct member_table *served;
-	struct member_table *unavailable;
+	struct member_table *table;
 } routes;
 
 struct apim_member *apim_member_new(const char *name)
@@ -43,16 +42,15 @@ void member_routes_add(struct apim_member *member, const char *base_paths)
 		return;
 	if (!routes.arena) {
 		routes.arena = arena_new();
-		routes.served = member_table_new(routes.arena);
-		routes.unavailable = member_table_new(routes.arena);
+		routes.table = member_table_new(routes.arena);
 	}
 	if (member->current) {
-		member_table_add(routes.arena, routes.served, member->current->contract, member);
+		member_table_add(routes.arena, routes.table, member->current->contract, member);
 		return;
 	}
 	for (struct span path; span_next(&lines, '\n', &path);)
 		if (path.n > 0 && path.at[0] == '/')
-			member_table_add_path(routes.arena, routes.unavailable, path, member);
+			member_table_add_path(routes.arena, routes.table, path, member);
 }
 
 /* A request that nginx refuses before its phases has no location yet, and counts as an API's. */
@@ -68,11 +66,11 @@ struct apim *member_routes_select(
 {
 	if (routes.arena && request_is_for_api(r)) {
 		const struct span target = span_of_ngx(&r->unparsed_uri);
-		const struct apim_member *member = member_table_find(a, routes.served, target);
+		const struct apim_member *member = member_table_find(a, routes.table, target);
 
-		if (member)
+		if (member && member->current)
 			return member->current;
-		*ret_is_unavailable = member_table_find(a, routes.unavailable, target) != NULL;
+		*ret_is_unavailable = member != NULL;
 	}
 	return apim_root_of(r)->member->current;
 }

@@ -87,15 +87,14 @@ bool room_check_paths(const struct apim *m, struct err *err)
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (const struct apim *other = m->root->next; other; other = other->next) {
-		const char *path;
+		const char *conflict;
 
 		if (other->member == m->member || !apim_is_current(other))
 			continue;
-		path = contract_find_overlap(a, m->contract, other->contract);
-		if (path)
-			return err_set(err, ERR_CONFLICT,
-				"the path \"%.200s\" overlaps a path of the API %s: choose another base path",
-				*path ? path : "/", other->member->name);
+		conflict = member_contracts_conflict(
+			a, m->contract, other->contract, other->member->name);
+		if (conflict)
+			return err_set(err, ERR_CONFLICT, "%s", conflict);
 		arena_reset(a);
 	}
 	return true;

@@ -132,7 +132,8 @@ static void plan_check(const struct decoder *d, const char *plan)
 {
 	if (!consumer_name_is_valid(plan))
 		finding_add(d->f, FINDING_INVALID_FIELD, field_path(d->f, d->path, "plan"),
-			"is \"%.64s\", expected the name of a RateLimiting of type subscription", plan);
+			"is \"%.64s\", expected the name of a RateLimiting of type subscription",
+			plan);
 }
 
 static size_t findings_count(const struct findings *f)
@@ -176,9 +177,10 @@ static void entry_decode(struct decoder *d, const struct json *v, struct consume
 	else
 		json_add(ret->valid,
 			json_prune(json_format(a,
-				"{'name':%s,'keySha256':%j,'scopes':%j,'claims':%j,'plan':%s}", e.name,
-				json_of_texts(a, &e.hashes),
-				e.scopes.n > 0 ? json_of_texts(a, &e.scopes) : NULL, e.claims, e.plan)));
+				"{'name':%s,'keySha256':%j,'scopes':%j,'claims':%j,'plan':%s}",
+				e.name, json_of_texts(a, &e.hashes),
+				e.scopes.n > 0 ? json_of_texts(a, &e.scopes) : NULL, e.claims,
+				e.plan)));
 }
 
 /* Returns the result for a list that is refused as a whole: all its keys are invalid. */

@@ -122,7 +122,7 @@ def a_member_is_refused_what_the_pod_or_another_member_has(world, _):
     for document, reason, cause in (
         (api("/b") | {"x-wso2-mutual-ssl": "mandatory"}, "StageInvalid", "client certificates"),
         *(
-            (api(path), "BasePathTaken", "API first")
+            (api(path), "BasePathTaken", 'API "first"')
             for path in ("/", "/.well-known", "/SHOP", "/shop/v1/x", "/shop/v1")
         ),
     ):

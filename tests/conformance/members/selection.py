@@ -9,7 +9,7 @@ import urllib.parse
 
 import pytest
 
-from support.calls import call
+from support.calls import call, head_of
 from support.compiled import curl
 from support.edits import OPEN
 from support.shared import SharedPod, api, statuses, unlimited
@@ -101,6 +101,71 @@ def no_spelling_of_a_path_leads_through_a_front_proxy_to_another_member(world, _
                 assert connection is direct or member == PUBLIC, (SEED, path, member)
     assert {(False, 200, PUBLIC), (False, 400, PUBLIC), *((True, 200, path) for path in PRIVATE)} <= outcomes, outcomes
     return gateway
+
+
+def routed(world, base_path, *routes, **fields):
+    """Returns the arguments of a member whose routes forward the caller's whole path to the common backend."""
+    backends = [{"url": url(world.backend.port) + base_path.rstrip("/")}]
+    marks = {
+        "encodedSlashes": True,
+        "encodedSemicolons": True,
+        "headers": {"response": {"set": {"X-Member": base_path}}},
+    }
+    routes = [route | {"undocumented": True} if route["path"] == "/*" else route for route in routes]
+    return api(base_path, paths={"/about": {"get": {}}}), unlimited(
+        backends=backends, routes=routes, **marks, **fields
+    )
+
+
+def nested_pod(world, **site):
+    """Starts a site at /, an open API at /billing, and a guarded one at /billing/v2."""
+    pod, everything = SharedPod(world, GATEWAY_CLIENT_BUDGET="0", GATEWAY_WORKERS="1"), {"path": "/*", "open": True}
+    pod.add("site", *routed(world, "/", everything, {"path": "/billing/*", "hidden": True}, **site))
+    pod.add("billing", *routed(world, "/billing", everything, {"path": "/v2/*", "hidden": True}, **site))
+    pod.gateway.start()
+    pod.add("second", *routed(world, "/billing/v2", {"path": "/*"}))
+    return pod
+
+
+@pytest.mark.story
+def the_longest_base_path_wins_and_its_calls_never_fall_to_another_member(world, _):
+    pod = nested_pod(world)
+    gateway, token = pod.gateway, {"Authorization": "Bearer " + world.tokens.get("")}
+    members = {"/": "/", "/billings": "/", "/billing": "/billing", "/billing/v20": "/billing"}
+    members |= {"/billing/v2": "/billing/v2", "/billing/%762/x": "/billing/v2"}
+    assert {path: call(gateway, path, token).headers["X-Member"] for path in members} == members
+    assert [head_of(gateway, protocol, "/billing/v2/x")[0] for protocol in ("--http1.1", "--http2")] == [401, 401]
+
+    refusal = pod.refusal("billing", pod.offer("billing", *routed(world, "/billing", {"path": "/*", "open": True})))
+    assert refusal["reason"] == "BasePathTaken" and "{path: /v2/*, hidden: true}" in refusal["message"], refusal
+    pod.members.update({"billing_candidate": None, "second_conf": None, "second_base-paths": "/billing/v2"})
+    assert pod.refusal("second", pod.offer("second", api("/billing/v2"), {"unknown": 1}))
+    assert statuses(gateway, "/billing/v2/x", "/billing/x") == [503, 200]
+    pod.delete("second")
+    wait("the end of the member", lambda: statuses(gateway, "/billing/v2/x", "/billing/x") == [404, 200])
+    pod.add("tools", api("/billing/v2/tools"), {"api": {"mcp": {"enabled": True}}})
+    assert json.loads(get(gateway, f"{METADATA}/billing/v2/tools/mcp")[1])["resource"].endswith("/tools/mcp")
+    return gateway
+
+
+@pytest.mark.story
+def no_spelling_of_a_path_reaches_an_inner_members_backend_through_an_outer_one(world, _):
+    chance = random.Random(SEED)
+
+    def disguise(c):
+        others = [f"%{ord(c):02x}", c.upper(), *((";/", "//", "%2f", "%5c", "%3b/", "/./", ".json/") * (c == "/"))]
+        return chance.choice(others) if chance.random() < 0.12 else c
+
+    for merges_slashes in (False, True):
+        gateway, seen = nested_pod(world, mergeSlashes=merges_slashes).gateway, set()
+        for path in ("/" + "".join(map(disguise, "billing/v2/x")) for _ in range(400)):
+            response = call(gateway, path)
+            seen.add(response.status)
+            if response.status == 200:
+                forwarded = json.loads(response.body)["target"]
+                assert not most_lenient_reading(forwarded).startswith("/billing/v2/"), (SEED, path)
+        assert {400, 401} <= seen, seen
+        gateway.stop()
 
 
 @pytest.mark.story

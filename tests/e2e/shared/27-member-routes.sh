@@ -69,3 +69,13 @@ edit route '{"basePath": "/ingress-private"}'
 within 180 "a member asks for the private member's base path" is route Programmed 'False BasePathTaken*'
 now "its HTTPRoute does not get that path" lacks /ingress-private k get httproute route -o 'jsonpath={.spec}'
 now "and keeps its former one" prints 'X-Member: route' through route /route/products
+
+# An inner member is public only where it has asked for that.
+edit private '{"basePath": "/ingress/inner"}'
+within 180 "a member below another needs a hidden route" is private Programmed '*add {path: /inner/*, hidden: true}*'
+edit ingress '{"routes": [{"path": "/inner/*", "hidden": true}]}'
+within 180 "and then the host of the outer member" is private Programmed '*Ingress for ingress.example*would also publish*'
+now "until then, that Ingress does not reach it" lacks 'X-Member: private' through ingress /ingress/inner/products
+edit private '{"ingressHostname": "ingress.example"}'
+within 180 "with that host, the longest base path wins" prints 'X-Member: private' through ingress /ingress/inner/products
+now "the outer member keeps its other paths" prints 'X-Member: ingress' through ingress /ingress/products

@@ -41,7 +41,7 @@ test_check_finds_what_a_shared_gateway_refuses() {
 	edited pets.yaml 's|/pets/v1|/stores/v10|' >"$TMP/output" 2>&1
 	fails grep petshop "$TMP/output"
 	apictl explain pets GET /pets/v1/pet/5 -f "$TREE/deploy/samples/shared-gateway" | grep getPet
-	fails_with 1 'overlaps /stores/ of the member "pets"' edited pets.yaml 's|/pets/v1|/stores|'
+	fails_with 1 'lies below /stores of API "pets"; add {path: /v1/*, hidden: true}' edited pets.yaml 's|/pets/v1|/stores|'
 	fails_with 1 'move it to SharedGateway "petshop"' edited pets.yaml '/^spec:/a\  replicas: 2'
 	fails_with 1 'did you mean replicas?' edited gateway.yaml s/replicas/replica/
 	fails_with 1 "certificates need the API's own pods" edited stores.yaml '/info:/a\    x-wso2-mutual-ssl: optional'

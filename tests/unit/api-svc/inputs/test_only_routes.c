@@ -185,8 +185,7 @@ static void a_member_at_the_root_is_told_to_set_a_base_path(void **state)
 	document_drop(s);
 	served_spec(s, "{'sharedGateway':'team'}");
 	sharing_settle(s);
-	served_says(
-		s, "Programmed", "set its spec.basePath, or give it its own gateway and host name");
+	served_says(s, "Programmed", "or change spec.basePath");
 	served_spec(s, "{'basePath':'/shop'}");
 	sharing_settle(s);
 	served_says(s, "Ready", "True");

@@ -403,7 +403,7 @@ static void the_root_overlaps_every_base_path(void **state UNUSED)
 	sharing_add_member(s, "late", "/late");
 	sharing_settle(s);
 	assert_non_null(served_get(s, KIND_HTTP_ROUTE, "store"));
-	sharing_says(s, KIND_API, "late", "Programmed", "overlaps / of API");
+	sharing_says(s, KIND_API, "late", "Programmed", "lies below / of API");
 }
 
 static void a_full_pack_takes_an_edit_that_does_not_grow(void **state UNUSED)

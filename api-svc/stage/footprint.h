@@ -1,0 +1,28 @@
+/* A footprint is what one revision of a member occupies in its SharedGateway: its paths, and the
+ * hosts of its routes. The SharedGateway compares footprints, because it never reads a document.
+ *
+ * A route of an outer member also leads to the members below its base path. Each of these must
+ * therefore have a route for the same host, or an internal API would become public. */
+#ifndef API_SVC_STAGE_FOOTPRINT_H
+#define API_SVC_STAGE_FOOTPRINT_H
+
+#include "gateway/core/http/members.h"
+
+struct json;
+struct stage;
+
+struct footprint {
+	struct member_paths paths;
+	struct vec hosts; /* const char *: see routes_list_hosts */
+};
+
+/* Adds the footprint to the files of a revision. */
+void footprint_write(struct arena *a, const struct footprint *f, struct json *files);
+
+/* Returns an empty footprint for a revision that has no files. */
+struct footprint footprint_read(struct arena *a, const struct stage *stage);
+
+/* Returns whether a base path of `inner` lies below one of `outer`. */
+bool footprint_contains(const struct footprint *outer, const struct footprint *inner);
+
+#endif
