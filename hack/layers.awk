@@ -128,7 +128,7 @@ is_free(layer) {
 	nextfile
 }
 
-layer == "gateway/nginx" && FILENAME !~ /\/compat(_overload)?\.c$/ && $0 ~ nginx_internals {
+layer == "gateway/nginx" && FILENAME !~ /\/compat(_[a-z]+)?\.c$/ && $0 ~ nginx_internals {
 	complain("nginx's internals are used in gateway/nginx/compat*.c only")
 }
 

@@ -16,8 +16,8 @@ const char *neighbour_paths_conflict(
 }
 
 /* Returns a host of the outer member's candidate at which the inner member is not offered. */
-static const char *host_find_added(
-	const struct footprint *candidate, const struct neighbour *inner, const struct footprint *held)
+static const char *host_find_added(const struct footprint *candidate, const struct neighbour *inner,
+	const struct footprint *held)
 {
 	vec_foreach (const char *, host, &candidate->hosts)
 		if (!vec_has_str(&held->hosts, host) && !vec_has_str(&inner->newest.hosts, host))

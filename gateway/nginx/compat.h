@@ -183,6 +183,7 @@ void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not ac
 struct compat_cache_manager {
 	ngx_path_manager_pt run; /* NULL if nginx.conf has no cache */
 	ngx_http_file_cache_t *cache;
+	char *folder;
 };
 
 /* Keeps nginx from starting its cache manager and loader, and returns the manager's function. Call
@@ -204,5 +205,9 @@ bool compat_cache_set_vary(ngx_http_request_t *r, struct span names);
 /* Restricts how nginx caches a response of the given age: it expires at `latest` or earlier, and is
  * never served stale. A response that is not stored is passed on unbuffered. */
 void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, time_t latest);
+
+/* Stops storing the response once more than `max_bytes` of it have arrived. The client still gets
+ * all of it. Call this from the header filter. */
+void compat_cache_bound(ngx_http_request_t *r, off_t max_bytes);
 
 #endif

@@ -394,12 +394,15 @@ static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER &&
 			       response_is_unconditional(r) && response_is_shareable(r, ctx) &&
-			       variant_select(r, ctx->arena);
+			       variant_select(r, ctx->arena) && cache_size_has_room(apim_of(r));
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
 		ngx_time() + (time_t)verdict_traffic(&ctx->verdict)->cache_s);
-	if (may_store)
-		cache_size_check_soon(apim_of(r));
+	if (!may_store)
+		return;
+	if (r->headers_out.content_length_n < 0)
+		compat_cache_bound(r, MAX_ANSWER);
+	cache_size_check_soon(apim_of(r));
 }
 
 /* For a response that it might store, nginx replaces Accept-Ranges, whatever its value, by its own

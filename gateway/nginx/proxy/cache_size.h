@@ -10,6 +10,10 @@
 bool cache_size_configure(ngx_conf_t *cf, struct apim *m);
 bool cache_size_start(struct apim *m, ngx_cycle_t *cycle);
 
+/* Returns whether the disk has room for another response. nginx aborts a response that it fails to
+ * store. */
+bool cache_size_has_room(const struct apim *m);
+
 /* Schedules a check of the size, because this worker may be about to store a response. */
 void cache_size_check_soon(const struct apim *m);
 

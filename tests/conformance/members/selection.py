@@ -112,9 +112,7 @@ def routed(world, base_path, *routes, **fields):
         "headers": {"response": {"set": {"X-Member": base_path}}},
     }
     routes = [route | {"undocumented": True} if route["path"] == "/*" else route for route in routes]
-    return api(base_path, paths={"/about": {"get": {}}}), unlimited(
-        backends=backends, routes=routes, **marks, **fields
-    )
+    return api(base_path, paths={"/about": {"get": {}}}), unlimited(backends=backends, routes=routes, **marks, **fields)
 
 
 def nested_pod(world, **site):

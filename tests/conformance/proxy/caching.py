@@ -1,40 +1,10 @@
-"""What keeps a response out of the cache, what ends its entries, and what bounds its size."""
-
-import contextlib
+"""What keeps a response out of the cache, and what ends its entries."""
 
 import pytest
+from support.cached_site import LASTING, OFF, ON, SITE, STUB, serve
 from support.calls import call, head_of
-from support.pod import Pod
-from support.shared import DEDICATED_AND_MEMBER, SharedPod, serve_either
+from support.shared import DEDICATED_AND_MEMBER, serve_either
 from support.shop import PROTOCOLS, SAY, backends, is_cached, policy, signed
-from support.world import wait
-
-STUB = {
-    "openapi": "3.0.3",
-    "info": {"title": "shop", "version": "v1"},
-    "x-apim-stub": True,
-    "x-wso2-basePath": "/shop",
-    "paths": {},
-}
-ON, OFF = ({"responseCache": {"maxSeconds": seconds}} for seconds in (600, 0))
-SITE = {"path": "/*", "open": True}
-LASTING = SAY + "?h=Cache-Control:max-age=600"
-MAX_BYTES = 64 * 1024 * 1024
-
-
-def serve(world, is_member):
-    """Returns a gateway without a document, and a function that replaces the API's further fields."""
-
-    def conf(fields):
-        return {"version": 9, "api": {"backends": backends(world.backend)} | fields}
-
-    first = conf({"routes": [SITE]})
-    if is_member:
-        shared = SharedPod(world, GATEWAY_WORKERS="1")
-        shared.add("shop", STUB, first)
-        return shared.gateway.start(), lambda **fields: shared.add("shop", STUB, conf(fields))
-    pod = Pod(world, STUB, first, GATEWAY_WORKERS="1")
-    return pod.gateway.start(), lambda **fields: pod.edit(**conf(fields))
 
 
 def is_shared(gateway, path, protocol, *options):
@@ -115,36 +85,4 @@ def turning_the_cache_off_and_on_brings_back_no_entry(world, _, is_member):
         gateway.wait_until_idle()
         assert call(gateway, LASTING).getheader("Age")
         edit(routes=[SITE], **OFF)
-    return gateway
-
-
-@pytest.mark.story
-def a_restarted_gateway_begins_with_an_empty_cache(world, _):
-    gateway, edit = serve(world, False)
-    edit(routes=[SITE], **ON)
-    assert is_cached(gateway, LASTING) and stored_bytes(gateway) > 0
-    gateway.stop()
-    assert stored_bytes(gateway.start()) == 0
-    assert not call(gateway, LASTING).getheader("Age")
-    return gateway
-
-
-def stored_bytes(gateway):
-    total = 0
-    for path in (gateway.folder / "run/cache").rglob("*/*/*"):
-        with contextlib.suppress(FileNotFoundError):  # it has just been evicted
-            total += path.stat().st_size
-    return total
-
-
-@pytest.mark.story
-def the_worker_keeps_the_cache_within_its_size(world, _):
-    gateway, edit = serve(world, False)
-    edit(routes=[SITE], **ON)
-    assert gateway.nginx_children() == gateway.workers()
-    paths = [f"{LASTING}&body={'{k}' * 1024}&i={i}" for i in range(100)]
-    sent = sum(len(call(gateway, path).body) for path in paths)
-    assert sent > MAX_BYTES * 1.25
-    wait("the eviction", lambda: MAX_BYTES / 2 < stored_bytes(gateway) <= MAX_BYTES)
-    assert call(gateway, paths[-1]).getheader("Age") and not call(gateway, paths[0]).getheader("Age")
     return gateway
