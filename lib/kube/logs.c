@@ -22,13 +22,13 @@ struct kube_logs {
 	struct wire *wire;
 	struct vec logs; /* struct kube_log * */
 	stream_fn *fn;
-	void *arg;
 };
 
 struct kube_log {
 	struct kube_logs *all;
 	struct ref pod;
 	const char *container;
+	void *arg;
 	struct exchange *exchange; /* NULL unless a read is in progress */
 	struct lines lines;
 	struct err err;
@@ -38,12 +38,12 @@ struct kube_log {
 	char delivered[STAMP_BYTES]; /* the last timestamp that earlier reads delivered */
 };
 
-struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn, void *arg)
+struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn)
 {
 	struct arena *a = arena_new();
 	struct kube_logs *all = arena_alloc(a, sizeof(*all));
 
-	*all = (struct kube_logs){ .arena = a, .fn = fn, .arg = arg };
+	*all = (struct kube_logs){ .arena = a, .fn = fn };
 	all->wire = wire_new(&k->config, &k->token, k->user_agent, MAX_READS);
 	return all;
 }
@@ -58,7 +58,8 @@ void kube_logs_free(struct kube_logs *all)
 	arena_free(all->arena);
 }
 
-struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char *container)
+struct kube_log *kube_logs_add(
+	struct kube_logs *all, struct ref pod, const char *container, void *arg)
 {
 	struct arena *a = all->arena;
 	struct kube_log *log = arena_alloc(a, sizeof(*log));
@@ -66,6 +67,7 @@ struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char
 	log->all = all;
 	log->pod = (struct ref){ KIND_POD, arena_dup(a, pod.ns), arena_dup(a, pod.name) };
 	log->container = arena_dup(a, container);
+	log->arg = arg;
 	vec_add(a, &all->logs, log);
 	return log;
 }
@@ -95,7 +97,7 @@ static bool line_deliver(void *arg, const char *text, size_t n, struct err *err)
 		return true;
 	if (strcmp(logged_at, log->last) > 0)
 		memcpy(log->last, logged_at, sizeof(logged_at));
-	return log->all->fn(log->all->arg, rest.at, rest.n, err);
+	return log->all->fn(log->arg, rest.at, rest.n, err);
 }
 
 void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_s)

@@ -23,11 +23,13 @@ enum kube_log_part {
 
 /* Creates an empty set of logs. fn receives the lines of all of them; if it fails, the read of that
  * log ends. */
-struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn, void *arg);
+struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn);
 void kube_logs_free(struct kube_logs *all); /* frees its logs too; accepts NULL */
 
-/* Adds a container's log to the set, without starting to read. The strings are copied. */
-struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char *container);
+/* Adds a container's log to the set, without starting to read. The strings are copied. `arg` is
+ * passed to fn with each of its lines. */
+struct kube_log *kube_logs_add(
+	struct kube_logs *all, struct ref pod, const char *container, void *arg);
 
 /* Processes the running reads for at most timeout_ms, and returns as soon as data has arrived. */
 void kube_logs_turn(struct kube_logs *all, int timeout_ms);

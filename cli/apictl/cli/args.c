@@ -119,7 +119,7 @@ static const struct flag_row rows[] = {
 	{ "help", 'h', YES(help), "this text" },
 };
 
-/* A command that takes no name has -n for the namespace. */
+/* A command that takes no name, or that covers whole namespaces, has -n for the namespace. */
 static const struct flag_row namespace_row = { "namespace", 'n', TEXT(ns), "NAMESPACE", NULL };
 
 /* ---- one word at a time ---- */
@@ -199,6 +199,8 @@ static const struct flag_row *row_by_name(const char *flags, const char *name, s
 
 static const struct flag_row *row_by_letter(const char *flags, char letter)
 {
+	if (letter == 'n' && is_in(flags, "all-namespaces"))
+		return &namespace_row;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
 		if (rows[i].letter == letter && is_known(flags, &rows[i]))
 			return &rows[i];

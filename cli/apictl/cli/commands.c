@@ -101,16 +101,17 @@ const struct command commands[] = {
 		.cluster = true,
 		.kubectl = true,
 		.kubectl_nouns = "pod pods po node nodes no",
-		.flags = "name namespace since follow limit output",
-		.required = "name",
-		.arguments = "NAME [--since=TIME] [-o json]",
-		.about = "show the calls, errors, latency and refusals of an API",
-		.more = "Follows the access logs of all pods, and summarizes the last minute by operation, backend\n"
-			"and caller. With --since, it prints one summary of that period and exits, unless you add\n"
+		.flags = "name namespace all-namespaces since follow limit output",
+		.arguments = "[NAME] [--since=TIME] [-o json]",
+		.about = "show the calls, errors, latency and refusals of APIs",
+		.more = "Without a NAME, prints one row for each API of the namespace, and with sharedgateway/NAME for\n"
+			"each of its members.\n"
+			"Follows the access logs of all pods, and summarizes the last minute. For one API, it does so\n"
+			"by operation, backend and caller.\n"
+			"With --since, it prints one summary of that period and exits, unless you add\n"
 			"--follow. The rows with the most errors come first, and --limit sets the number of rows per\n"
-			"table. Calls to pods that have since been deleted are not included.\n"
-			"After a NAME, -n is the namespace.\n\n"
-			"  apictl top online-store\n  apictl top online-store -n shop --since 10m",
+			"table. Calls to pods that have since been deleted are not included.\n\n"
+			"  apictl top -A\n  apictl top online-store\n  apictl top online-store -n shop --since 10m",
 	},
 	{
 		.verb = "history",

@@ -85,26 +85,19 @@ static void call_read(struct arena *a, const struct json *line, struct logged_ca
 		ret->ms = -1;
 }
 
-/* A line without a member matched no API in a shared pod, or comes from the API's own pod during a
- * move. */
-static bool line_is_of(const struct json *line, const char *member)
-{
-	const char *name = json_get_str(line, "member");
-
-	return name ? str_eq(name, member) : json_get(line, "api") != NULL;
-}
-
 bool calls_add_line(
-	struct calls *c, const char *member, const char *text, size_t n, struct err *err)
+	struct calls *c, const struct log_source *from, const char *text, size_t n, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct err not_json;
 	const struct json *line = json_parse(a, text, n, &not_json);
 	const char *time = json_get_str(line, "time");
+	const char *api = from->api ? from->api : json_get_str(line, "member");
 	struct call_batch *b;
 	int64_t time_s;
 
-	if (member && !line_is_of(line, member))
+	/* A shared pod's line without a member matched no API. */
+	if (!api || (c->api && !str_eq(api, c->api)))
 		return true;
 	if (!time || !json_is_num(json_get(line, "status")) ||
 		!clock_parse(arena_printf(a, "%.19sZ", time), &time_s))
@@ -116,6 +109,7 @@ bool calls_add_line(
 	b = batch_with_room(c);
 	b->last_s = time_s > b->last_s ? time_s : b->last_s;
 	b->calls[b->n].time_s = time_s;
+	b->calls[b->n].keys[BY_API] = (struct call_key){ arena_dup(b->arena, api), from->ns };
 	call_read(b->arena, line, &b->calls[b->n++]);
 	c->n++;
 	return true;

@@ -11,6 +11,7 @@
 struct err;
 
 enum call_group {
+	BY_API,	      /* the API's name, qualified by its namespace */
 	BY_OPERATION, /* qualified by the API's title and version */
 	BY_BACKEND,
 	BY_CALLER,   /* a user, an application or an address; a user is qualified by the application
@@ -37,13 +38,20 @@ struct logged_call {
 
 /* A zero-initialized struct is an empty collection. */
 struct calls {
+	const char *api; /* if it is set, the calls of other APIs are ignored */
 	struct call_batch *newest;
 	size_t n;
 };
 
-/* Adds the call of one access log line, and ignores other lines. Unless `member` is NULL, the calls
- * of other members are ignored too. Fails with ERR_LIMIT if there are too many calls. */
-bool calls_add_line(struct calls *c, const char *member, const char *text, size_t n,
+/* Whose log a line is from. */
+struct log_source {
+	const char *ns;
+	const char *api; /* NULL for a shared pod, whose lines name their member */
+};
+
+/* Adds the call of one access log line, and ignores other lines. The source's strings are not
+ * copied. Fails with ERR_LIMIT if there are too many calls. */
+bool calls_add_line(struct calls *c, const struct log_source *from, const char *text, size_t n,
 	struct err *err) MUST_CHECK;
 
 /* Returns the calls from since_s on (struct logged_call *). They are valid until the next

@@ -10,6 +10,8 @@
 
 struct pod_reader {
 	const char *name;
+	struct log_source source;
+	struct calls *calls;
 	struct kube_log *log;
 	bool reads_previous; /* reading the log from before a restart; the current one follows */
 	bool is_listed;
@@ -32,6 +34,13 @@ static const struct json *gateway_container(const struct json *pod)
 	return NULL;
 }
 
+static bool line_add(void *reader, const char *text, size_t n, struct err *err)
+{
+	const struct pod_reader *r = reader;
+
+	return calls_add_line(r->calls, &r->source, text, n, err);
+}
+
 static void reader_begin(const struct pods *p, const struct pod_reader *r)
 {
 	const enum kube_log_part current = p->follows ? KUBE_LOG_FOLLOW : KUBE_LOG_CURRENT;
@@ -47,7 +56,7 @@ static void pod_read(struct pods *p, const struct object *pod, const struct json
 	struct pod_reader *r;
 
 	vec_foreach (struct pod_reader *, known, &p->list)
-		if (str_eq(known->name, pod->ref.name)) {
+		if (str_eq(known->name, pod->ref.name) && str_eq(known->source.ns, pod->ref.ns)) {
 			known->is_listed = true;
 			if (!kube_log_is_reading(known->log))
 				reader_begin(p, known);
@@ -55,7 +64,11 @@ static void pod_read(struct pods *p, const struct object *pod, const struct json
 		}
 	r = arena_alloc(a, sizeof(*r));
 	r->name = arena_dup(a, pod->ref.name);
-	r->log = kube_logs_add(p->logs, pod->ref, json_get_str(container, "name"));
+	r->source.ns = arena_dup(a, pod->ref.ns);
+	if (!meta_label(pod->json, LABEL_SHARED_GATEWAY))
+		r->source.api = arena_dup(a, meta_label(pod->json, LABEL_GATEWAY));
+	r->calls = p->calls;
+	r->log = kube_logs_add(p->logs, pod->ref, json_get_str(container, "name"), r);
 	r->reads_previous = json_path(container, "lastState", "terminated", NULL) != NULL;
 	r->is_listed = true;
 	vec_add(a, &p->list, r);
@@ -74,7 +87,7 @@ static bool pod_has_ended(const struct json *pod)
 static bool pods_list(
 	const struct pods *p, struct arena *a, const char *labels, struct vec *ret, struct err *err)
 {
-	const struct kube_query query = { .kind = KIND_POD, .ns = p->cli->ns, .labels = labels };
+	const struct kube_query query = { .kind = KIND_POD, .ns = p->target.ns, .labels = labels };
 	struct vec found = { 0 };
 
 	if (!p->cli->kube.list(p->cli->kube.self, a, &query, &found, err))
@@ -84,22 +97,37 @@ static bool pods_list(
 	return true;
 }
 
+static bool shared_pods_list(const struct pods *p, struct arena *a, const char *gateway,
+	struct vec *ret, struct err *err)
+{
+	return pods_list(p, a, arena_printf(a, LABEL_SHARED_GATEWAY "=%s", gateway), ret, err);
+}
+
 /* Lists the API's own pods and those of its SharedGateways. The API is read each time, because it
  * may move. */
-static bool pods_find(struct pods *p, struct arena *a, struct vec *ret, struct err *err)
+static bool api_pods_list(const struct pods *p, struct arena *a, struct vec *ret, struct err *err)
 {
-	struct object api = { .ref = { KIND_API, p->cli->ns, p->api } };
+	struct object api = { .ref = p->target };
 	struct vec gateways;
 
 	if (!p->cli->kube.get(p->cli->kube.self, a, &api, 1, err))
 		return false;
 	gateways = members_gateways(a, api.json);
-	p->are_shared = gateways.n > 0;
 	vec_foreach (const char *, name, &gateways)
-		if (!pods_list(p, a, arena_printf(a, LABEL_SHARED_GATEWAY "=%s", name), ret, err))
+		if (!shared_pods_list(p, a, name, ret, err))
 			return false;
-	return pods_list(p, a, arena_printf(a, LABEL_GATEWAY "=%s,!" LABEL_SHARED_GATEWAY, p->api),
-		ret, err);
+	return pods_list(p, a,
+		arena_printf(a, LABEL_GATEWAY "=%s,!" LABEL_SHARED_GATEWAY, p->target.name), ret,
+		err);
+}
+
+static bool pods_find(const struct pods *p, struct arena *a, struct vec *ret, struct err *err)
+{
+	if (!p->target.name)
+		return pods_list(p, a, LABEL_GATEWAY, ret, err);
+	if (p->target.kind == KIND_SHARED_GATEWAY)
+		return shared_pods_list(p, a, p->target.name, ret, err);
+	return api_pods_list(p, a, ret, err);
 }
 
 bool pods_refresh(struct pods *p, struct err *err)
@@ -110,6 +138,8 @@ bool pods_refresh(struct pods *p, struct err *err)
 
 	if (!pods_find(p, a, &found, err))
 		return false;
+	if (!p->logs)
+		p->logs = kube_logs_new(p->cli->client, line_add);
 	vec_foreach (const struct object *, pod, &found)
 		if (!pod_has_ended(pod->json) && gateway_container(pod->json))
 			pod_read(p, pod, gateway_container(pod->json));

@@ -1,21 +1,24 @@
-/* Reads the logs of all gateway pods of an API, while pods start, restart and end. */
+/* Reads the logs of the gateway pods of one or several APIs, while pods start, restart and end. */
 #ifndef CLI_APICTL_TOP_PODS_H
 #define CLI_APICTL_TOP_PODS_H
 
 #include "cli/apictl/cli/cli.h"
+#include "cli/apictl/top/calls.h"
 #include "lib/base/vec.h"
 
 struct pods {
 	struct cli *cli;
-	const char *api;
+	/* An API or a SharedGateway. Without a name it is every API of the namespace, and without a
+	 * namespace every API of the cluster. */
+	struct ref target;
+	struct calls *calls; /* receives the calls */
 	struct kube_logs *logs;
 	bool follows;
-	bool are_shared; /* some of the pods may serve other APIs too */
 	int64_t since_s; /* the start time for new reads */
 	struct vec list; /* struct pod_reader *: one for each pod that has started */
 };
 
-/* Lists the pods, and begins a read for each that has none. */
+/* Lists the pods, and begins a read for each that has none. The caller frees p->logs. */
 bool pods_refresh(struct pods *p, struct err *err) MUST_CHECK;
 
 /* Processes log data for at most timeout_ms. Returns false when all reads have ended. */

@@ -10,7 +10,7 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_COLUMNS = 9,
+	MAX_COLUMNS = 10,
 	MAX_CELL = 100,
 	HEAD_LINES = 2,
 };
@@ -29,22 +29,24 @@ struct column {
 	{                                                                                          \
 		title, key, SHOW_ALWAYS                                                            \
 	}
-#define NUMBERS                                                                                    \
-	ALWAYS("CALLS", "calls"), ALWAYS("4XX", "status4xx"), ALWAYS("5XX", "status5xx"),          \
-		ALWAYS("P50", "p50Ms"), ALWAYS("P95", "p95Ms"), ALWAYS("P99", "p99Ms"),            \
+#define COUNTS ALWAYS("CALLS", "calls"), ALWAYS("4XX", "status4xx"), ALWAYS("5XX", "status5xx")
+#define LATENCY                                                                                    \
+	ALWAYS("P50", "p50Ms"), ALWAYS("P95", "p95Ms"), ALWAYS("P99", "p99Ms"),                    \
 		ALWAYS("MAX", "maxMs")
 
 static const struct section {
 	const char *list;
 	struct column columns[MAX_COLUMNS];
 } sections[] = {
-	{ "operations",
-		{ ALWAYS("OPERATION", "operation"), { "API", "api", SHOW_IF_SEVERAL }, NUMBERS } },
-	{ "backends", { ALWAYS("BACKEND", "backend"), NUMBERS } },
+	{ "apis", { { "NAMESPACE", "namespace", SHOW_IF_SEVERAL }, ALWAYS("API", "name"), COUNTS,
+			  ALWAYS("REFUSED", "refused"), LATENCY } },
+	{ "operations", { ALWAYS("OPERATION", "operation"), { "API", "api", SHOW_IF_SEVERAL },
+				COUNTS, LATENCY } },
+	{ "backends", { ALWAYS("BACKEND", "backend"), COUNTS, LATENCY } },
 	{ "ejections", { ALWAYS("EJECTED", "backend"), ALWAYS("TIMES", "calls"),
 			       ALWAYS("LAST", "last") } },
 	{ "callers", { ALWAYS("CALLER", "caller"), { "APPLICATION", "application", SHOW_IF_ANY },
-			     NUMBERS } },
+			     COUNTS, LATENCY } },
 	{ "refusals", { ALWAYS("REASON", "reason"), { "LIMIT", "limit", SHOW_IF_ANY },
 			      ALWAYS("STATUS", "status"), ALWAYS("CALLS", "calls"),
 			      ALWAYS("MOST REFUSED", "mostRefused"),

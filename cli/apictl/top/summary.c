@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "cli/apictl/top/calls.h"
+#include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -126,6 +128,16 @@ static void row_add_numbers(struct arena *a, const struct row *r, struct json *t
 	}
 }
 
+static void row_add_numbers_and_refusals(struct arena *a, const struct row *r, struct json *to)
+{
+	int64_t refused = 0;
+
+	for (size_t i = 0; i < r->n; i++)
+		refused += r->entries[i].ms < 0;
+	json_set_int(a, to, "refused", refused);
+	row_add_numbers(a, r, to);
+}
+
 static const struct logged_call *row_last_call(const struct row *r)
 {
 	const struct logged_call *last = r->entries[0].call;
@@ -175,6 +187,7 @@ static const struct group {
 	void (*add)(struct arena *a, const struct row *r, struct json *to);
 	int (*compare)(const void *first, const void *second);
 } groups[CALL_GROUPS] = {
+	[BY_API] = { "apis", "name", "namespace", row_add_numbers_and_refusals, by_server_errors },
 	[BY_OPERATION] = { "operations", "operation", "api", row_add_numbers, by_server_errors },
 	[BY_BACKEND] = { "backends", "backend", NULL, row_add_numbers, by_server_errors },
 	[BY_CALLER] = { "callers", "caller", "application", row_add_numbers, by_errors },
@@ -249,7 +262,30 @@ struct json *summary_of(struct arena *a, const struct vec *calls)
 	struct json *summary = json_object(a);
 
 	json_set(a, summary, "total", total_json(a, calls));
-	for (enum call_group by = 0; by < CALL_GROUPS; by++)
+	for (enum call_group by = BY_OPERATION; by < CALL_GROUPS; by++)
 		json_set(a, summary, groups[by].list, group_json(a, calls, by));
+	return summary;
+}
+
+struct json *summary_of_apis(struct arena *a, const struct vec *calls, const struct vec *apis)
+{
+	struct json *summary = json_object(a);
+	struct json *rows = group_json(a, calls, BY_API);
+	struct map called = { 0 };
+
+	json_foreach (row, rows)
+		map_set(a, &called,
+			span_of(arena_printf(a, "%s/%s", json_get_str(row, "namespace"),
+				json_get_str(row, "name"))),
+			rows);
+	vec_foreach (const struct object *, api, apis)
+		if (!map_get(
+			    &called, span_of(arena_printf(a, "%s/%s", api->ref.ns, api->ref.name))))
+			json_add(rows,
+				json_format(a,
+					"{'name':%s,'namespace':%s,'calls':0,'refused':0,'status4xx':0,'status5xx':0}",
+					api->ref.name, api->ref.ns));
+	json_set(a, summary, "total", total_json(a, calls));
+	json_set(a, summary, groups[BY_API].list, rows);
 	return summary;
 }

@@ -1,4 +1,4 @@
-/* `apictl top`: summarizes the access logs of an API's pods, once or continuously. */
+/* `apictl top`: summarizes the access logs of one API or of several, once or continuously. */
 #include <sys/ioctl.h>
 
 #include "cli/apictl/cli/commands.h"
@@ -26,6 +26,7 @@ enum {
 struct top {
 	struct cli *cli;
 	const struct args *args;
+	struct vec apis; /* struct object *: those that get a row even without calls */
 	struct pods pods;
 	struct calls calls;
 };
@@ -36,11 +37,12 @@ static void top_release(struct top *t)
 	calls_clear(&t->calls);
 }
 
-static bool line_add(void *top, const char *text, size_t n, struct err *err)
+static const char *title_of(struct arena *a, struct ref target)
 {
-	struct top *t = top;
-
-	return calls_add_line(&t->calls, t->pods.are_shared ? t->pods.api : NULL, text, n, err);
+	if (!target.name)
+		return target.ns ? arena_printf(a, "namespace %s", target.ns) : "all namespaces";
+	return target.kind == KIND_API ? target.name
+				       : arena_printf(a, "sharedgateway/%s", target.name);
 }
 
 static void summary_print_text(const struct top *t, struct arena *a, const struct json *summary)
@@ -49,7 +51,7 @@ static void summary_print_text(const struct top *t, struct arena *a, const struc
 	struct winsize screen = { 0 };
 	/* The ioctl reads the screen's size, and succeeds only on a terminal. */
 	const bool redraws = t->pods.follows && ioctl(fileno(out), TIOCGWINSZ, &screen) == 0;
-	size_t rows = DEFAULT_ROWS;
+	size_t rows = t->calls.api ? DEFAULT_ROWS : SIZE_MAX;
 
 	if (t->args->limit > 0)
 		rows = (size_t)t->args->limit;
@@ -66,9 +68,10 @@ static bool summary_print(const struct top *t, size_t failed_pods, struct err *e
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct vec calls = calls_since(a, &t->calls, t->pods.since_s);
-	struct json *summary = summary_of(a, &calls);
+	struct json *summary =
+		t->calls.api ? summary_of(a, &calls) : summary_of_apis(a, &calls, &t->apis);
 
-	json_set_str(a, summary, "name", t->args->name);
+	json_set_str(a, summary, "name", title_of(a, t->pods.target));
 	json_set_str(a, summary, "since", clock_rfc3339(a, t->pods.since_s * 1000));
 	json_set_int(a, summary, "pods", (int64_t)(t->pods.list.n - failed_pods));
 	if (str_eq(t->args->output, "json"))
@@ -89,7 +92,7 @@ static bool top_print_once(struct top *t, struct err *err)
 {
 	size_t failed;
 
-	if (t->pods.list.n == 0)
+	if (t->calls.api && t->pods.list.n == 0)
 		return err_set(err, ERR_INVALID,
 			"api \"%s\" has no gateway pod that has started: run apictl status %s -n %s",
 			t->args->name, t->args->name, t->cli->ns);
@@ -141,24 +144,53 @@ static bool flags_check(struct cli *cli, const struct args *args, struct err *er
 	/* The limit is negative if --limit was not given. */
 	if (args->limit >= 0 && str_eq(args->output, "json"))
 		return cli_misused(cli, err, "-o json prints all rows: remove --limit");
+	if (args->all_namespaces && args->name)
+		return cli_misused(
+			cli, err, "--all-namespaces shows every API: remove it, or the name");
 	return args->limit != 0 || cli_misused(cli, err, "--limit is 0: use 1 or more");
+}
+
+/* Checks that the target exists, and lists its APIs if it has several. */
+static bool target_read(struct top *t, struct err *err)
+{
+	const struct ref target = t->pods.target;
+	const struct kube_query query = { .kind = KIND_API, .ns = target.ns };
+	struct arena *a = t->cli->arena;
+	const struct json *object;
+	struct vec all = { 0 };
+
+	if (target.name && (!api_name_check(target.name, err) ||
+				   !publish_get_target(t->cli, target, &object, err)))
+		return false;
+	if (t->calls.api)
+		return true;
+	if (!t->cli->kube.list(t->cli->kube.self, a, &query, &all, err))
+		return false;
+	vec_foreach (struct object *, api, &all)
+		if (!target.name ||
+			str_eq(json_get_str(json_get(api->json, "spec"), "sharedGateway"),
+				target.name))
+			vec_add(a, &t->apis, api);
+	return true;
 }
 
 bool top_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	AUTO(top_release)
-	struct top t = { .cli = cli,
-		.args = args,
-		.pods = {
-			.cli = cli, .api = args->name, .follows = !args->since || args->follow } };
-	const struct json *api;
+	AUTO(top_release) struct top t = { .cli = cli, .args = args };
 
+	t.pods = (struct pods){ .cli = cli,
+		.target = publish_target(cli, args->name),
+		.calls = &t.calls,
+		.follows = !args->since || args->follow };
+	if (args->all_namespaces)
+		t.pods.target.ns = NULL;
+	if (t.pods.target.kind == KIND_API)
+		t.calls.api = args->name;
 	if (!flags_check(cli, args, err) ||
 		!since_parse(cli, args->since ? args->since : "1m", &t.pods.since_s, err) ||
-		!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
+		!target_read(&t, err))
 		return false;
 	t.pods.since_s = t.pods.since_s > 0 ? t.pods.since_s : 0;
-	t.pods.logs = kube_logs_new(cli->client, line_add, &t);
 	if (pods_refresh(&t.pods, err) &&
 		(t.pods.follows ? top_follow(&t, err) : top_print_once(&t, err)))
 		return true;

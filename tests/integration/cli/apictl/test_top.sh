@@ -88,6 +88,36 @@ test_a_member_has_only_its_own_calls_also_during_a_move() {
 	fails "$apictl" top common --since 1h
 }
 
+test_without_a_name_each_api_has_a_row() {
+	k create namespace team
+	k create namespace other
+	k() { kubectl -n team "$@"; }
+	for name in own quiet first second; do api "$name"; done
+	for name in first second; do k patch api "$name" --type=merge -p 'spec: {sharedGateway: both}'; done
+	k create -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: both}, spec: {}}'
+	pod own own-1
+	pod both both-1
+	k label pod both-1 apim.wso2.com/shared-gateway=both
+	log own-1.mgwown 10 "$(served list 200 9)" "$(served list 404 19)" "$(limited bob per-user bob)"
+	log both-1.mgwboth 10 "$(served list 503 4 '"member":"first"')" '"status":404'
+	expect 'namespace team since TIME, 2 pods, first call at TIME
+calls: 4   4xx: 2   5xx: 1   p50: 10ms   p95: 20ms   p99: 20ms
+
+API      CALLS   4XX   5XX   REFUSED   P50    P95    P99    MAX
+first    1       0     1     0         5ms    5ms    5ms    5ms
+own      3       2     0     1         10ms   20ms   20ms   20ms
+quiet    0       0     0     0         -      -      -      -
+second   0       0     0     0         -      -      -      -' top -n team --since 1h
+	rows() { "$apictl" top "$@" --since 1h -o json | jq -c '[.apis[] | select(.namespace != "default") | "\(.namespace)/\(.name) \(.calls)"]'; }
+	same '["team/first 1","team/second 0"]' "$(rows sharedgateway/both -n team)"
+	same '[]' "$(rows -n other)"
+	k() { kubectl -n other "$@"; }
+	api own
+	same '["team/first 1","team/own 3","other/own 0","team/quiet 0","team/second 0"]' "$(rows -A 2>/dev/null)"
+	fails "$apictl" top own -A
+	fails "$apictl" top sharedgateway/none -n team
+}
+
 test_a_grpc_call_counts_by_its_own_status() {
 	api grpc
 	pod grpc grpc-1
@@ -193,8 +223,8 @@ test_mistakes_are_named() {
 set -e
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=node -keyout "$TMP/key" -out "$TMP/crt" 2>/dev/null
 setpriv --pdeathsig TERM python3 tests/integration/cli/apictl/kubelet_double.py "$TMP" "$TMP/crt" "$TMP/key" 2>"$TMP/kubelet.log" &
-k create -f deploy/crds/apis.yaml >/dev/null
-eventually k get apis >/dev/null 2>&1
+k create -f deploy/crds/apis.yaml -f deploy/crds/sharedgateways.yaml >/dev/null
+eventually k get apis,sharedgateways >/dev/null 2>&1
 eventually test -s "$TMP/port"
 k create -f - >/dev/null <<<"{apiVersion: v1, kind: Node, metadata: {name: node},
 	status: {addresses: [{type: InternalIP, address: 127.0.0.1}], daemonEndpoints: {kubeletEndpoint: {Port: $(<"$TMP/port")}}}}"
