@@ -191,6 +191,27 @@ static void set_status_urls(
 		json_set(p->arena, p->status, "urls", json_dup(p->arena, urls));
 }
 
+/* Returns an address that serves: the first of status.urls, or else the first inside the cluster.
+ * Returns NULL until a gateway has served the API. */
+static const char *serving_url(
+	const struct plan *p, const struct inputs *in, const struct contract *contract)
+{
+	const char *host = arena_printf(p->arena, "%s.%s.svc", in->name, in->ns);
+	const char *former = json_str(json_path(p->world->root, "status", "url", NULL));
+	const struct json *urls = json_get(p->status, "urls");
+
+	if (!urls && !json_get(p->status, "revision"))
+		return NULL;
+	if (!urls && condition_is_true(p, COND_BUILT))
+		urls = list_urls(in, contract, host, NULL);
+	if (urls)
+		return json_str(json_first(urls));
+	/* The running image may have other base paths than the documents. */
+	return former && strstr(former, host)
+		       ? former
+		       : service_origin(in, host, false, service_port_in_use(in));
+}
+
 /* ---- events ---- */
 
 static struct json *condition_data(
@@ -258,6 +279,7 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 
 	json_set_str(p->arena, p->status, "certificateHost", certificate_host(p, in));
 	set_status_urls(p, in, contract);
+	json_set_str(p->arena, p->status, "url", serving_url(p, in, contract));
 	if (acceptance_has_changed(p, accepted))
 		plan_cloud_event(p,
 			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",

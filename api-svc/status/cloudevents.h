@@ -6,7 +6,7 @@ struct contract;
 struct inputs;
 struct plan;
 
-/* Queues the events and sets status.urls. Call it after conditions and status are decided. contract
+/* Queues the events and sets the URLs of the status. Call it after conditions and status are decided. contract
  * is NULL if nothing was compiled. */
 void cloudevents_publish(struct plan *p, const struct inputs *in, const struct contract *contract);
 

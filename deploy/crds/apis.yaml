@@ -23,10 +23,11 @@ spec:
       subresources:
         status: {}
       additionalPrinterColumns:
-        - {name: Initial-Replicas, type: integer, jsonPath: .spec.replicas}
-        - {name: Mode, type: string, jsonPath: .status.mode}
-        - {name: Endpoint, type: string, jsonPath: .status.endpoint}
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
+        - {name: URL, type: string, jsonPath: .status.url}
+        - {name: Initial-Replicas, type: integer, priority: 1, jsonPath: .spec.replicas}
+        - {name: Mode, type: string, priority: 1, jsonPath: .status.mode}
+        - {name: Endpoint, type: string, priority: 1, jsonPath: .status.endpoint}
         - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
         - {name: Image, type: string, priority: 1, jsonPath: .status.image.ref}
         - {name: Security, type: string, priority: 1, jsonPath: .status.summary.security}
@@ -1083,6 +1084,7 @@ spec:
                         items: {type: string}
                 endpoint: {type: string, description: "The external address of the gateway, or <pending>."}
                 certificateHost: {type: string, description: "The first of service.acmeHosts, or else the DNS name in the gateway's certificate. It replaces the load balancer's address in URLs."}
+                url: {type: string, description: "An address that serves the API. It is the first of urls, or the address inside the cluster while the API is not exposed."}
                 urls:
                   type: array
                   description: >-

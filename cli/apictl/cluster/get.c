@@ -35,14 +35,14 @@ static void add_row(struct cli *cli, struct table *t, const struct json *api, bo
 	table_add(cli->arena, t, ref.name);
 	table_add(cli->arena, t, ready ? json_get_str(ready, "status") : "Unknown");
 	table_add(cli->arena, t, json_get_str(ready, "reason"));
-	table_add(cli->arena, t, json_get_str(json_get(api, "status"), "endpoint"));
+	table_add(cli->arena, t, json_get_str(json_get(api, "status"), "url"));
 	table_add(cli->arena, t, replicas(cli->arena, json_get(api, "spec")));
 	table_add(cli->arena, t, age(cli, api));
 }
 
 static void print_apis(struct cli *cli, const struct vec *apis, bool with_namespace)
 {
-	static const char *const titles[] = { "NAMESPACE", "NAME", "READY", "REASON", "ENDPOINT",
+	static const char *const titles[] = { "NAMESPACE", "NAME", "READY", "REASON", "URL",
 		"REPLICAS", "AGE" };
 	struct table t = { .columns = ARRAY_LEN(titles) - !with_namespace };
 

@@ -252,6 +252,13 @@ static void add_port(struct cli *cli, struct table *t, const struct json *gatewa
 		}
 }
 
+static void add_url(struct arena *a, struct table *t, const struct json *url)
+{
+	table_add(a, t, "url");
+	table_add(a, t, "");
+	table_add(a, t, json_str(url));
+}
+
 static void add_conditions(struct cli *cli, struct table *t, const struct json *api)
 {
 	const struct json *status = json_get(api, "status");
@@ -272,11 +279,10 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		json_get_str(status, "endpoint"));
 	if (ref_of(api).kind == KIND_SHARED_GATEWAY)
 		add_port(cli, t, api);
-	json_foreach (url, json_get(status, "urls")) {
-		table_add(cli->arena, t, "url");
-		table_add(cli->arena, t, "");
-		table_add(cli->arena, t, json_str(url));
-	}
+	json_foreach (url, json_get(status, "urls"))
+		add_url(cli->arena, t, url);
+	if (!json_get(status, "urls") && json_get(status, "url"))
+		add_url(cli->arena, t, json_get(status, "url"));
 	add_routes(cli->arena, t, api, "routes", "routes");
 	add_routes(cli->arena, t, api, "unvalidatedRoutes", "unvalidated");
 	add_membership(cli->arena, t, status);

@@ -16,8 +16,8 @@ quietly_within 30 "it has an address" has_address
 
 table=$(k get apis)
 printf '# %s\n' "${table//$'\n'/$'\n# '}"
-same "kubectl get apis has columns for replicas, mode, endpoint and readiness" "NAME INITIAL-REPLICAS MODE ENDPOINT READY AGE PROBLEM" "$(head -n 1 <<<"$table" | tr -s ' ' | sed 's/ $//')"
-same "and shows them" "seen 1 privateJet $(address seen) True" "$(sed -n '2s/ *[^ ]* *$//p' <<<"$table" | tr -s ' ')"
+same "kubectl get apis has columns for readiness and the URL" "NAME READY URL AGE PROBLEM" "$(head -n 1 <<<"$table" | tr -s ' ' | sed 's/ $//')"
+same "and shows them" "seen True $(k get api seen -o jsonpath='{.status.urls[0]}')" "$(sed -n '2s/ *[^ ]* *$//p' <<<"$table" | tr -s ' ')"
 
 has_events() {
 	local e

@@ -87,13 +87,14 @@ test_status_holds_all_that_services_write() {
 	fails write_status full 'conditions: [{type: Ready, status: Perhaps, reason: X, lastTransitionTime: "2026-01-01T00:00:00Z"}]'
 }
 
-test_columns_tell_readiness_endpoint_and_replicas() {
+test_columns_tell_readiness_and_url() {
 	k create namespace columns
 	k apply -n columns -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: x}, replicas: 3}}'
 	k patch api store -n columns --subresource=status --type=merge -p '{"status": {"observedGeneration": 1, "mode": "privateJet", "endpoint": "172.30.1.10",
-		"conditions": [{"type": "Ready", "status": "True", "reason": "Applied", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}'
-	same 'NAME INITIAL-REPLICAS MODE ENDPOINT READY AGE PROBLEM
-store 3 privateJet 172.30.1.10 True' "$(k get apis -n columns | sed -E 's/ +/ /g; s/(True) .*/\1/')"
+		"url": "https://shop.example/store", "conditions": [{"type": "Ready", "status": "True", "reason": "Applied", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}'
+	same 'NAME READY URL AGE PROBLEM
+store True https://shop.example/store' "$(k get apis -n columns | sed -E 's/ +/ /g; s/(\/store) .*/\1/')"
+	k get apis -n columns -o wide | grep -E ' 3 +privateJet +172.30.1.10 '
 	k wait --for=condition=Ready --timeout=5s -n columns api/store
 }
 
