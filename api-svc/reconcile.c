@@ -207,7 +207,7 @@ static struct build reconcile_api(struct plan *p, struct inputs *in)
 	plan_check(p, move_check(p, in));
 	plan_readiness(p);
 	plan_warn_configuration(p, &in->conf_findings);
-	cloudevents_publish(p, in, build.contract);
+	cloudevents_publish(p, in, build.contract, stage.text);
 	return build;
 }
 

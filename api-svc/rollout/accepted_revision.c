@@ -6,6 +6,7 @@
 #include "api-svc/image/history.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/rollout/stage_secret.h"
+#include "api-svc/stage/own_settings.h"
 #include "api-svc/stage/stage.h"
 #include "compiler/bundle.h"
 #include "lib/base/arena.h"
@@ -33,25 +34,14 @@ static bool status_has_accepted(const struct inputs *in)
 	return true;
 }
 
-/* Returns the fields of a stage that come from the API's spec. */
-static const struct json *own_fields(struct arena *a, const struct json *fields)
-{
-	struct json *own = fields ? json_dup(a, fields) : json_object(a);
-
-	json_remove(own, FIELD_API_POLICIES);
-	json_remove(own, FIELD_DESCRIPTIONS);
-	return own;
-}
-
 static bool stage_has_revision(const struct inputs *in, struct stage stage)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct toolkit_inputs wanted = build_inputs(in);
-	struct toolkit_inputs stored = { 0 };
+	const struct json *stored = own_settings_of_stage(a, stage.text);
 	struct err ignored;
 
-	if (!stage.text || !stage_read(a, stage.text, strlen(stage.text), &stored, &ignored) ||
-		!json_equal(own_fields(a, stored.fields), own_fields(a, wanted.fields)))
+	if (!stored || !json_equal(stored, own_settings_of_fields(a, wanted.fields)))
 		return false;
 	if (in->rollback.entry)
 		return true; /* its documents cannot be edited */

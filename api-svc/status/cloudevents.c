@@ -5,6 +5,8 @@
 #include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/stage/own_settings.h"
+#include "api-svc/stage/stage.h"
 #include "api-svc/workload/acme.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
@@ -18,6 +20,7 @@ enum {
 	/* Limited, like MAX_PATH, so that `urls` and `clusterUrls` fit into one event. */
 	MAX_URLS = 50,
 	MAX_PATH = 256,
+	MAX_NAMES_BYTES = 1000,
 	HTTPS_PORT = 443,
 };
 
@@ -237,14 +240,15 @@ static bool revision_has_changed(const struct plan *p)
 }
 
 /* Returns the type of the rollout's event, or NULL if nothing has changed. */
-static const char *rollout_event(const struct plan *p, const struct condition *programmed)
+static const char *rollout_event(
+	const struct plan *p, const struct condition *programmed, bool is_edited)
 {
 	const bool ready = str_eq(programmed->status, "True");
 
 	/* An edit was undone before its rollout: the gateway that runs is current again. */
 	if (ready && condition_is_true(p, COND_BUILT) && !condition_was_true(p, COND_BUILT))
 		return "deploy.ready";
-	if (!plan_changed(p, COND_PROGRAMMED) && !revision_has_changed(p)) {
+	if (!is_edited && !plan_changed(p, COND_PROGRAMMED) && !revision_has_changed(p)) {
 		if (ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p))
 			return "deploy.exposed";
 		return NULL;
@@ -270,11 +274,35 @@ static bool acceptance_has_changed(const struct plan *p, const struct condition 
 		       !str_eq(before, utf8_repair(p->arena, accepted->message)));
 }
 
-void cloudevents_publish(struct plan *p, const struct inputs *in, const struct contract *contract)
+/* Returns the names of the settings that this plan begins to roll out. A rollout that has to wait
+ * compares the same stages again, and does not report them twice. */
+static struct vec edited_settings(const struct plan *p, const struct inputs *in, const char *stage)
+{
+	const struct json *before = status_condition(p->world->root, COND_PROGRAMMED);
+
+	if (!plan_changed(p, COND_PROGRAMMED) &&
+		json_get_int(before, "observedGeneration", 0) == meta_generation(p->world->root))
+		return (struct vec){ 0 };
+	return own_settings_changed(p->arena, stage_of_deployment(in), stage);
+}
+
+static void edit_event_add(struct plan *p, const struct vec *edited)
+{
+	struct str names;
+
+	str_init(&names, p->arena, MAX_NAMES_BYTES);
+	vec_foreach (const char *, name, edited)
+		str_addf(&names, "%sspec.%s", names.len > 0 ? ", " : "", name);
+	plan_event(p, "Normal", REASON_SETTINGS_EDITED, "the edit changes %s", names.ptr);
+}
+
+void cloudevents_publish(
+	struct plan *p, const struct inputs *in, const struct contract *contract, const char *stage)
 {
 	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
 	const struct condition *programmed = plan_condition_get(p, COND_PROGRAMMED);
-	const char *event_type = rollout_event(p, programmed);
+	const struct vec edited = edited_settings(p, in, stage);
+	const char *event_type = rollout_event(p, programmed, edited.n > 0);
 	struct json *data;
 
 	json_set_str(p->arena, p->status, "certificateHost", certificate_host(p, in));
@@ -284,10 +312,14 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 		plan_cloud_event(p,
 			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",
 			condition_data(p, accepted, NULL));
+	if (edited.n > 0)
+		edit_event_add(p, &edited);
 	if (!event_type)
 		return;
 	data = condition_data(p, programmed, json_get(p->status, "image"));
 	if (condition_is_true(p, COND_PROGRAMMED))
 		add_addresses(data, p, in, contract);
+	if (edited.n > 0)
+		json_set(p->arena, data, "changed", json_of_texts(p->arena, &edited));
 	plan_cloud_event(p, event_type, data);
 }

@@ -133,6 +133,7 @@
 #define REASON_NOT_SUPPORTED "NotSupported" /* valid, but this version cannot do it */
 #define REASON_INVALID_CONFIGURATION "InvalidConfiguration"
 #define REASON_DEPLOYMENT_EDITED "DeploymentEdited"
+#define REASON_SETTINGS_EDITED "SettingsEdited" /* an event */
 #define REASON_REVISION_REFUSED "RevisionRefused"
 #define REASON_DOCUMENT_TOO_LARGE "DocumentTooLarge" /* an event: for the portal */
 #define REASON_NO_METRICS "NoMetrics"		     /* AutoscalerInactive */

@@ -57,6 +57,23 @@ static void an_ingress_matches_whole_segments_on_any_controller(void **state UNU
 	served_assert_lacks(s, served_get(s, KIND_INGRESS, INGRESS), "\"/v1");
 }
 
+static void the_url_serves_even_if_the_ingress_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	mode_set(s, "ingress");
+	served_configure(s, "ingress-configs", "{'ingressHostName':'other.example'}");
+	sharing_settle(s);
+	served_configure(s, "controller-config", "{'allowedHosts':'other: [other.example]'}");
+	sharing_settle(s);
+	served_says(s, "Exposed", "False RefNotPermitted");
+	assert_string_equal(json_str(served_status(s, "url")), "https://store.shop.svc:9095/v1");
+	served_spec(s, SHARING_TYPO);
+	sharing_settle(s);
+	assert_string_equal(json_str(served_status(s, "url")), "https://store.shop.svc:9095/v1");
+}
+
 static void no_route_ever_gets_a_path_that_overlaps_another_member(void **state UNUSED)
 {
 	static const struct {
@@ -337,6 +354,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_ingress_matches_whole_segments_on_any_controller),
+		cmocka_unit_test(the_url_serves_even_if_the_ingress_is_refused),
 		cmocka_unit_test(no_route_ever_gets_a_path_that_overlaps_another_member),
 		cmocka_unit_test(a_route_is_withdrawn_if_another_member_gets_its_path),
 		cmocka_unit_test(a_route_that_shared_pods_cannot_serve_is_refused),
