@@ -1,13 +1,12 @@
 /* `apictl history` lists the images that an API has run, and `apictl rollback` returns to one of
  * them. */
 #include <string.h>
-#include <time.h>
 
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/table.h"
 #include "cli/apictl/cluster/publish.h"
 #include "cli/apictl/cluster/view.h"
-#include "cli/apictl/cluster/wait.h"
+#include "cli/apictl/release/verdict.h"
 #include "cli/manifests/declared.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
@@ -56,94 +55,27 @@ static const char *pinned_digest(const struct json *api)
 	return json_str(json_path(api, "spec", "rollbackTo", NULL));
 }
 
-static bool condition_is(const struct json *api, const char *type, const char *status)
-{
-	return str_eq(json_get_str(api_condition(api, type), "status"), status);
-}
-
-static bool status_is_current(const struct json *api)
-{
-	return json_get_int(json_get(api, "status"), "observedGeneration", 0) >=
-	       meta_generation(api);
-}
-
-/* Other problems of the API, such as a backend that is down, must not undo a rollback. */
-static bool rollback_is_served(const struct json *api)
-{
-	return status_is_current(api) && condition_is(api, COND_BUILT, "True") &&
-	       condition_is(api, COND_PROGRAMMED, "True");
-}
-
 /* A rollback needs no build, so only invalid or missing inputs keep Built from being true. */
 static bool rollback_is_refused(const struct json *api)
 {
-	const bool rollout_has_failed = condition_is(api, COND_PROGRAMMED, "False") &&
-					condition_is(api, COND_STALLED, "True");
+	const bool rollout_has_failed = verdict_has_condition(api, COND_PROGRAMMED, "False") &&
+					verdict_has_condition(api, COND_STALLED, "True");
 
-	return status_is_current(api) &&
-	       (!condition_is(api, COND_BUILT, "True") || rollout_has_failed);
+	return verdict_is_current(api) &&
+	       (!verdict_has_condition(api, COND_BUILT, "True") || rollout_has_failed);
 }
 
 static bool rollback_is_decided(const struct json *api)
 {
-	return rollback_is_served(api) || rollback_is_refused(api);
+	return verdict_is_served(api) || rollback_is_refused(api);
 }
 
-/* The current documents may need a build, so Built can be pending without a refusal. */
-static bool end_is_refused(const struct json *api)
-{
-	const bool is_blocked =
-		str_eq(json_get_str(api_condition(api, COND_BUILT), "reason"), REASON_BLOCKED);
-
-	return status_is_current(api) && condition_is(api, COND_STALLED, "True") &&
-	       (is_blocked || condition_is(api, COND_BUILT, "False") ||
-		       condition_is(api, COND_PROGRAMMED, "False"));
-}
-
-static bool end_is_decided(const struct json *api)
-{
-	return rollback_is_served(api) || end_is_refused(api);
-}
-
-/* Reads the API until is_done holds or the time is up, and leaves its last state in *ret. */
-static bool api_poll(struct cli *cli, const struct args *args,
-	bool (*is_done)(const struct json *api), const struct json **ret, struct err *err)
-{
-	const time_t end = time(NULL) + (args->timeout < 0 ? WAIT_DEFAULT_S : args->timeout);
-
-	for (;;) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		const struct json *api = NULL;
-		struct cli poll = *cli;
-
-		poll.arena = a;
-		if (!publish_get_api(&poll, args->name, &api, err))
-			return false;
-		if (is_done(api) || !cli->pause || time(NULL) >= end) {
-			*ret = json_dup(cli->arena, api);
-			return true;
-		}
-		cli->pause(WAIT_POLL_MS);
-	}
-}
-
-/* Fails with the reason why the API is not ready. `state` is that of the JSON output. */
-static bool verdict_fail(struct cli *cli, const struct json *api, const char *state,
+static bool rollback_fail(struct cli *cli, const struct json *api, const char *state,
 	const char *outcome, struct err *err)
 {
-	const struct json *ready = status_is_current(api) ? api_condition(api, COND_READY) : NULL;
-	const char *reason = ready ? json_get_str(ready, "reason") : "NotReconciled";
-	const char *message =
-		ready ? json_get_str(ready, "message")
-		      : "the operator has not seen the last change; check that it runs";
-
-	if (cli->report) {
-		json_set_str(cli->arena, cli->report, "state", state);
-		json_set_str(cli->arena, cli->report, "reason", reason);
-		json_set_str(cli->arena, cli->report, "message", message);
-	}
-	return err_set(err, ERR_INVALID, "the rollback of api \"%s\" %s (%s): %s", ref_of(api).name,
-		outcome, reason, message);
+	return verdict_fail(cli, api, state,
+		arena_printf(cli->arena, "the rollback of api \"%s\" %s", ref_of(api).name, outcome),
+		err);
 }
 
 /* ---- the target ---- */
@@ -160,10 +92,10 @@ static const struct json *rollback_target(const struct json *api)
 		return pinned ? pinned : json_first(json_path(api, "status", "history", NULL));
 	/* An unfinished rollback is tried again. */
 	for (const struct json *entry = running; entry; entry = json_next(entry))
-		if (entry == pinned && !rollback_is_served(api))
+		if (entry == pinned && !verdict_is_served(api))
 			return pinned;
 	/* If the last edit was refused or is still building, the running image predates it. */
-	return pinned || condition_is(api, COND_BUILT, "True") ? json_next(running) : running;
+	return pinned || verdict_has_condition(api, COND_BUILT, "True") ? json_next(running) : running;
 }
 
 /* Fails if a ConfigMap with the saved documents of this history entry is missing. */
@@ -246,7 +178,7 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 
 	if (!set_rollback(cli, before, digest, err))
 		return false;
-	if (!api_poll(cli, args, rollback_is_decided, &api, err))
+	if (!verdict_await(cli, args, rollback_is_decided, &api, err))
 		return err_wrap(err, "spec.rollbackTo is set, but its result is not known");
 	if (!str_eq(pinned_digest(api), digest))
 		return err_set(err, ERR_CONFLICT,
@@ -256,13 +188,13 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 		if (!set_rollback(cli, api, pinned_digest(before), err))
 			return err_wrap(
 				err, "the rollback is refused, but spec.rollbackTo is still set");
-		return verdict_fail(
+		return rollback_fail(
 			cli, api, "refused", "is refused, and spec.rollbackTo is as it was", err);
 	}
 	cli_record(cli, ref_of(api), "configured");
 	*ret_warnings = warnings_of(api);
-	return rollback_is_served(api) ||
-	       verdict_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
+	return verdict_is_served(api) ||
+	       rollback_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
 		       err);
 }
 
@@ -271,14 +203,14 @@ static bool end_await(struct cli *cli, const struct args *args, struct err *err)
 {
 	const struct json *api = NULL;
 
-	if (!api_poll(cli, args, end_is_decided, &api, err))
+	if (!verdict_await(cli, args, verdict_is_final, &api, err))
 		return err_wrap(err, "spec.rollbackTo is removed, but the result is not known");
 	if (!str_empty(pinned_digest(api)))
 		return err_set(err, ERR_CONFLICT,
 			"spec.rollbackTo of api \"%s\" was set again by someone else; if a GitOps tool manages the API, remove the field in git",
 			args->name);
-	return rollback_is_served(api) ||
-	       verdict_fail(cli, api, end_is_refused(api) ? "refused" : "timeout",
+	return verdict_is_served(api) ||
+	       rollback_fail(cli, api, verdict_is_refused(api) ? "refused" : "timeout",
 		       "has ended, but the current documents are not served", err);
 }
 
@@ -325,10 +257,10 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 			args->name);
 	/* The target depends on the status, which may still describe a refused rollback. */
 	if (!args->to && json_path(api, "status", "history", NULL)) {
-		if (!api_poll(cli, args, status_is_current, &api, err))
+		if (!verdict_await(cli, args, verdict_is_current, &api, err))
 			return false;
-		if (!status_is_current(api))
-			return verdict_fail(cli, api, "timeout", "was not started", err);
+		if (!verdict_is_current(api))
+			return rollback_fail(cli, api, "timeout", "was not started", err);
 	}
 	const struct json *entry =
 		args->to ? api_history_find(api, args->to) : rollback_target(api);
