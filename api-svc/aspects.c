@@ -99,7 +99,7 @@ static const struct aspect aspects[] = {
 	{ OF_ALL, .read = gateways_read, .need = gateways_need, .finish = member_report_unfit },
 	{ OF_ALL, .read = namesake_read, .need = namesake_need },
 	{ OF_PODS, .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
-	{ OF_API, .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
+	{ OF_API, .read = history_read, .need = history_need, .finish = history_record },
 	{ OF_API, .read = follow_read, .need = follow_need },
 	{ OF_ALL, .read = api_policies_read, .need = api_policies_need },
 	{ OF_API, .check = member_counters_check, .finish = policy_status_record },

@@ -121,7 +121,7 @@ static void gateway_add_checks(
 	rollout_add_checks(p, in, staged);
 	plan_check(p, securities_check(in, build->contract));
 	plan_check(p, securities_default_check(in, build->contract));
-	plan_check(p, history_edits_check(in));
+	history_add_checks(p, in, inputs_are_valid(in) && is_programmed(p));
 	if (is_programmed(p))
 		plan_check(p, peers_check(in));
 }

@@ -7,6 +7,7 @@
 #include "api-svc/inputs/rollback_rules.h"
 #include "api-svc/inputs/scope_names.h"
 #include "compiler/diff/restored.h"
+#include "lib/api/apictl.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -22,8 +23,22 @@ enum {
 	MAX_GUARDS_BYTES = 32 * 1024, /* in each entry, so that the status fits into an object */
 };
 
-/* Returns the history entry of spec.image, or NULL. Another API's image does not match, even with
- * an equal digest. */
+static bool entry_is_promoted(const struct json *entry)
+{
+	return entry && !json_get(entry, "inputHash");
+}
+
+void history_override_image(struct inputs *in)
+{
+	const struct json *entry = api_history_find(in->world->root, in->api.rollback_to);
+
+	if (in->api.rollback_to)
+		in->api.image =
+			entry_is_promoted(entry) ? api_image_reference(in->arena, entry) : NULL;
+}
+
+/* Returns the history entry of spec.image if that field returns to an image that the API has built,
+ * and otherwise NULL. Another API's image does not match, even with an equal digest. */
 static const struct json *entry_of_image(const struct inputs *in)
 {
 	const char *at = strchr(in->api.image, '@');
@@ -31,6 +46,10 @@ static const struct json *entry_of_image(const struct inputs *in)
 	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
 	const char *ref = json_get_str(entry, "ref");
 
+	if (entry_is_promoted(entry) ||
+		str_eq(json_get_str(entry, "digest"),
+			meta_annotation(in->world->root, ANNOTATION_PROMOTED)))
+		return NULL;
 	/* spec.image may have been copied from a pod, so compare the names that nodes use. */
 	name = conf_image_on_nodes(in->arena, &in->conf.registry, name);
 	ref = conf_image_on_nodes(in->arena, &in->conf.registry, ref);
@@ -44,8 +63,9 @@ static const struct json *entry_of_image(const struct inputs *in)
  * documents determine which Securities and backends that image needs. */
 void history_read(struct inputs *in)
 {
-	in->rollback.entry = in->api.image ? entry_of_image(in)
-					   : api_history_find(in->world->root, in->api.rollback_to);
+	in->rollback.entry = in->api.image && !in->api.rollback_to
+				     ? entry_of_image(in)
+				     : api_history_find(in->world->root, in->api.rollback_to);
 	/* Remember the ConfigMaps that the spec names, before a rollback replaces them. */
 	vec_foreach (char *, map, &in->api.definitions)
 		vec_add(in->arena, &in->sources, map);
@@ -58,7 +78,7 @@ void history_read(struct inputs *in)
 		in->api.overlays.n = 0; /* the saved documents already include the overlays */
 		in->api.definitions =
 			json_texts(in->arena, json_get(in->rollback.entry, "documents"));
-	} else if (in->api.rollback_to && !in->api.image) {
+	} else if (in->api.rollback_to) {
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
 			"\"%.80s\" does not match exactly one digest in status.history: correct it, or run apictl rollback %s -n %s --end",
 			in->api.rollback_to, in->name, in->ns);
@@ -104,9 +124,9 @@ bool history_is_switching(const struct inputs *in)
 /* Describes how to end the rollback, as words that follow "until you". */
 static const char *rollback_end(const struct inputs *in)
 {
-	return in->api.image ? "remove spec.image"
-			     : arena_printf(in->arena, "run apictl rollback %s -n %s --end",
-				       in->name, in->ns);
+	if (!in->api.rollback_to)
+		return "remove spec.image";
+	return arena_printf(in->arena, "run apictl rollback %s -n %s --end", in->name, in->ns);
 }
 
 const char *history_warnings(const struct inputs *in)
@@ -118,27 +138,32 @@ const char *history_warnings(const struct inputs *in)
 		in->rollback.unchecked_operations);
 }
 
-struct check history_check(const struct inputs *in)
+/* Returns whether the rollback's image served at the last reconcile. It then still does, even while
+ * an edit of the settings is refused or rolled out. */
+static bool rollback_was_served(const struct inputs *in)
 {
-	if (!in->rollback.entry)
-		return CHECK_NONE;
-	const char *warnings = history_warnings(in);
+	const struct json *root = in->world->root;
 
-	return check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
+	return status_condition(root, COND_ROLLED_BACK) &&
+	       str_eq(api_image_digest(json_path(root, "status", "image", NULL)),
+		       json_get_str(in->rollback.entry, "digest"));
+}
+
+void history_add_checks(struct plan *p, const struct inputs *in, bool is_programmed)
+{
+	if (!in->rollback.entry || !(is_programmed || rollback_was_served(in)))
+		return;
+	const char *warnings = history_warnings(in);
+	struct check c = check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
 		"rolled back to the image of %s; edits of documents and hooks wait until you %s%s%s",
 		json_get_str(in->rollback.entry, "time"), rollback_end(in), warnings ? "; " : "",
 		warnings ? warnings : "");
-}
 
-struct check history_edits_check(const struct inputs *in)
-{
-	struct check c = history_check(in);
-
-	if (!c.type || str_eq(json_get_str(in->rollback.entry, "sourcesHash"), sources_hash(in)))
-		return CHECK_NONE;
+	plan_check(p, c);
 	/* Report the message of RolledBack as the reason why the edits are not live. */
 	c.type = CHECK_LIVE;
-	return c;
+	if (!str_eq(json_get_str(in->rollback.entry, "sourcesHash"), sources_hash(in)))
+		plan_check(p, c);
 }
 
 /* Saves the documents in ConfigMaps and returns their names. The writes are optional, so that a
@@ -243,16 +268,34 @@ static struct json *rollback_record(
 	return history;
 }
 
+/* Returns an entry that describes the image of status.image. If the API has built an image with the
+ * same digest, a promotion does not replace that description. */
+static struct json *entry_describe(
+	struct arena *a, const struct json *image, const struct json *known)
+{
+	struct json *entry = json_dup(a, image);
+	const char *ref = json_get_str(image, "ref");
+
+	if (!entry_is_promoted(image))
+		return entry;
+	if (known && !entry_is_promoted(known))
+		return json_dup(a, known);
+	json_set_str(a, entry, "ref", arena_dupn(a, ref, strcspn(ref, "@")));
+	json_set_str(a, entry, "digest", api_image_digest(image));
+	return entry;
+}
+
 /* Moves the image to the front of the history once it is rolled out. Entries beyond MAX_ENTRIES are
  * dropped, and their saved documents are deleted. A rollback keeps the order. */
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
 	const struct json *before = json_path(p->world->root, "status", "history", NULL);
-	struct json *newest = json_dup(a, json_get(p->status, "image"));
-	const char *digest = json_get_str(newest, "digest");
+	const struct json *image = json_get(p->status, "image");
+	const char *digest = api_image_digest(image);
 	struct json *history = json_array(a);
 	const struct json *known;
+	struct json *newest;
 	bool is_current;
 
 	/* Keep the existing history, unless it is replaced at the end. */
@@ -263,12 +306,13 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 		return;
 	known = entry_of_digest(before, digest);
 	is_current = known && known == json_first(before);
-	if (is_current)
-		newest = json_dup(a, known);
-	else
-		json_set_str(a, newest, "time", clock_rfc3339(a, p->world->now_s * 1000));
-	if (!is_current || entry_is_stale(in, known))
-		json_set(a, newest, "documents", documents_replace(p, in, digest, known));
+	newest = entry_describe(a, image, known);
+	json_set_str(a, newest, "time",
+		is_current ? json_get_str(known, "time")
+			   : clock_rfc3339(a, p->world->now_s * 1000));
+	json_set(a, newest, "documents",
+		is_current && !entry_is_stale(in, known) ? json_dup(a, json_get(known, "documents"))
+							 : documents_replace(p, in, digest, known));
 	json_set_str(a, newest, "sourcesHash", sources_hash(in));
 	entry_set_guards(a, newest, known, in);
 	entry_set_groups(a, newest, known, in);

@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
+#include "api-svc/image/history.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
@@ -161,6 +162,7 @@ void configuration_read(struct inputs *in)
 		shared_gateway_decode(in->arena, in->world->root, &in->api, &in->findings);
 	else
 		api_decode(in->arena, in->world->root, &in->api, &in->findings);
+	history_override_image(in);
 	read_conf(in->world, in);
 	check_name(in);
 	if (api_interceptor(&in->api))

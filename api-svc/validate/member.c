@@ -74,7 +74,7 @@ static void endpoints_warn(struct inputs *in, const struct contract *c)
 
 static void image_check(struct inputs *in, const struct build *b)
 {
-	if (in->api.image && !build_reproduces_image(in, b))
+	if (in->api.image && !in->api.rollback_to && !build_reproduces_image(in, b))
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_MISMATCH,
 			"spec.image: shared pods load the API's documents and hooks, and only an image's tag shows that it has the same ones; "
 			"name an image that this version of the operator built from them as NAME:TAG or NAME:TAG@DIGEST, remove the field, " REMEDY);

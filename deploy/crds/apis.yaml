@@ -649,7 +649,7 @@ spec:
                   type: string
                   description: >-
                     Rolls back to an image in status.history, identified by the first digits of its digest. While this field is
-                    set, edits to the documents are not deployed.
+                    set, it takes precedence over spec.image, and edits to the documents are not deployed.
                 resources:
                   type: object
                   description: The compute resources of the gateway container, capped at the administrator's maximum.
@@ -1053,7 +1053,7 @@ spec:
                           A hash of the ConfigMaps that held the image's documents and hooks. A rollback compares it with the
                           current ConfigMaps.
                       ref: {type: string, description: The image's repository and tag.}
-                      inputHash: {type: string, description: Has the same meaning as in status.image.}
+                      inputHash: {type: string, description: Has the same meaning as in status.image. Absent if the image came from spec.image.}
                       title: {type: string, description: Has the same meaning as in status.image.}
                       version: {type: string, description: Has the same meaning as in status.image.}
                       builtBy: {type: string, description: Has the same meaning as in status.image.}

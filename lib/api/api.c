@@ -413,9 +413,6 @@ static void check(const struct api *api, struct findings *f)
 			"is not an image reference, expected registry/repository:tag");
 	check_hostname("spec.ingressHostname", api->ingress_hostname, f);
 	check_http_route(&api->http_route, f);
-	if (api->image && api->rollback_to)
-		finding_add(f, FINDING_INVALID_FIELD, "spec.rollbackTo",
-			"cannot be set together with spec.image: remove one of them");
 }
 
 static void check_sizing(const struct api *api, struct findings *f)
@@ -563,4 +560,19 @@ const struct json *api_history_find(const struct json *object, const char *diges
 		}
 	}
 	return n == 1 ? found : NULL;
+}
+
+const char *api_image_digest(const struct json *image)
+{
+	const char *ref = json_get_str(image, "ref");
+	const char *at = ref ? strchr(ref, '@') : NULL;
+
+	return at ? at + 1 : json_get_str(image, "digest");
+}
+
+const char *api_image_reference(struct arena *a, const struct json *image)
+{
+	const char *ref = json_get_str(image, "ref"), *digest = json_get_str(image, "digest");
+
+	return ref && digest ? arena_printf(a, "%s@%s", ref, digest) : ref;
 }

@@ -123,6 +123,14 @@ bool api_sets_variable(const void *api, const char *name);
  * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);
 
+/* Returns the digest of status.image, or NULL if it is not known. A promoted image has it in its
+ * reference. */
+const char *api_image_digest(const struct json *image);
+
+/* Returns the reference by which pods pull the image of status.image or of a history entry. It
+ * includes the digest if that is known. */
+const char *api_image_reference(struct arena *a, const struct json *image);
+
 /* Returns the number of documents in the API's image. A stub counts as one. */
 size_t api_document_count(const struct api *api);
 

@@ -13,6 +13,11 @@ struct json;
 #define ANNOTATION_CREATED_BY "apim.wso2.com/created-by"
 #define CREATED_BY_OPERATOR "api-svc" /* marks a fetched document, which is deleted likewise */
 
+/* `apictl promote` puts the digest of spec.image into this annotation of the API. Two clusters may
+ * share a repository, so the API may have built that image too, which would look like a rollback.
+ */
+#define ANNOTATION_PROMOTED "apim.wso2.com/promoted"
+
 /* Returns the ConfigMap name for document i of n: <api>-swagger if there is only one, and otherwise
  * <api>-<i + 1>-swagger. */
 char *apictl_document_name(struct arena *a, const char *api, size_t i, size_t n);

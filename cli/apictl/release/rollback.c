@@ -20,7 +20,7 @@
 
 static const struct json *running_entry(const struct json *api)
 {
-	return api_history_find(api, json_str(json_path(api, "status", "image", "digest", NULL)));
+	return api_history_find(api, api_image_digest(json_path(api, "status", "image", NULL)));
 }
 
 bool history_run(struct cli *cli, const struct args *args, struct err *err)
@@ -35,7 +35,7 @@ bool history_run(struct cli *cli, const struct args *args, struct err *err)
 		table_add(cli->arena, &t, titles[i]);
 	json_foreach (entry, json_path(api, "status", "history", NULL)) {
 		const char *ref = json_get_str(entry, "ref");
-		const char *colon = ref ? strrchr(ref, ':') : NULL;
+		const char *colon = ref ? strchr(basename(ref), ':') : NULL;
 
 		table_add(cli->arena, &t,
 			arena_printf(cli->arena, "%.19s", json_get_str(entry, "digest")));
@@ -74,7 +74,8 @@ static bool rollback_fail(struct cli *cli, const struct json *api, const char *s
 	const char *outcome, struct err *err)
 {
 	return verdict_fail(cli, api, state,
-		arena_printf(cli->arena, "the rollback of api \"%s\" %s", ref_of(api).name, outcome),
+		arena_printf(
+			cli->arena, "the rollback of api \"%s\" %s", ref_of(api).name, outcome),
 		err);
 }
 
@@ -95,7 +96,8 @@ static const struct json *rollback_target(const struct json *api)
 		if (entry == pinned && !verdict_is_served(api))
 			return pinned;
 	/* If the last edit was refused or is still building, the running image predates it. */
-	return pinned || verdict_has_condition(api, COND_BUILT, "True") ? json_next(running) : running;
+	return pinned || verdict_has_condition(api, COND_BUILT, "True") ? json_next(running)
+									: running;
 }
 
 /* Fails if a ConfigMap with the saved documents of this history entry is missing. */
@@ -194,8 +196,8 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 	cli_record(cli, ref_of(api), "configured");
 	*ret_warnings = warnings_of(api);
 	return verdict_is_served(api) ||
-	       rollback_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
-		       err);
+	       rollback_fail(cli, api, "timeout",
+		       "is not finished, and spec.rollbackTo remains set", err);
 }
 
 /* Waits until the gateway serves the current documents. */
@@ -252,9 +254,6 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 		return false;
 	if (args->end)
 		return rollback_end(cli, args, api, err);
-	if (!str_empty(json_str(json_path(api, "spec", "image", NULL))))
-		return err_set(err, ERR_INVALID, "api \"%s\" has spec.image: change that instead",
-			args->name);
 	/* The target depends on the status, which may still describe a refused rollback. */
 	if (!args->to && json_path(api, "status", "history", NULL)) {
 		if (!verdict_await(cli, args, verdict_is_current, &api, err))

@@ -312,7 +312,7 @@ test_a_flag_that_the_operator_would_refuse_changes_nothing() {
 	local flag field
 	new_namespace values
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
-	k patch api store --type=merge -p '{"spec": {"rollbackTo": "0123456789ab", "autoscaling": {"maxReplicas": 3}}}'
+	k patch api store --type=merge -p '{"spec": {"autoscaling": {"maxReplicas": 3}}}'
 	k get configmaps,apis -o json >"$TMP/before"
 	while read -r flag field; do
 		fails "$apictl" update api -n store "--from-file=$TMP/next.yaml" "$flag" 2>"$TMP/said"
@@ -322,7 +322,6 @@ test_a_flag_that_the_operator_would_refuse_changes_nothing() {
 		--env=NOVALUE environmentVariables[0]: has no "="
 		--env=GATEWAY_LOG_LEVEL=loud environmentVariables: GATEWAY_LOG_LEVEL
 		--image=store;1 image: is not an image
-		--image=registry.example/store:1 rollbackTo: cannot be set
 		--hostname=https://a.example ingressHostname: "https://a.example" is not a host name
 		--replicas=4 autoscaling.maxReplicas: is 3
 	END

@@ -64,6 +64,30 @@ static void a_new_password_arrives_without_a_rollout(void **state UNUSED)
 	}
 }
 
+static void a_rollback_gives_a_promoted_image_no_push_password_or_credentials(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *digest = arena_printf(a, "sha256:%064d", 1);
+
+	source_put(s, "docker-secret", "push");
+	push_copy_put(s);
+	served_settle(s);
+	served_assert_has(s, served_template(s), COPY);
+	served_spec(s, arena_printf(a, "{'image':'other.example/store:1@%s'}", digest));
+	served_settle(s);
+	served_assert_lacks(s, served_template(s), COPY);
+	served_spec(s, arena_printf(a, "{'image':null,'rollbackTo':'%s'}", digest));
+	served_settle(s);
+	served_says(s, "RolledBack", "True");
+	served_assert_has(s, served_template(s), digest);
+	served_assert_lacks(s, served_template(s), COPY);
+	served_configure(
+		s, "controller-config", "{'tenantIsolation':'true','imagesWithCredentials':'own'}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "tenantIsolation refuses other.example/store:1");
+}
+
 static void an_invalid_api_gets_a_new_password(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -154,6 +178,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_new_password_arrives_without_a_rollout),
+		cmocka_unit_test(a_rollback_gives_a_promoted_image_no_push_password_or_credentials),
 		cmocka_unit_test(an_invalid_api_gets_a_new_password),
 		cmocka_unit_test(a_shared_gateway_without_members_gets_each_password),
 		cmocka_unit_test(only_an_empty_source_removes_the_password),
