@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "compiler/diff/restored.h"
 #include "compiler/diff/rollback.h"
+#include "compiler/openapi/reader.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -82,9 +83,31 @@ bool rollback_has_begun(const struct inputs *in)
 {
 	const struct json *running = json_path(in->world->root, "status", "image", NULL);
 
-	if (in->api.image && str_eq(json_get_str(running, "ref"), in->api.image))
-		return true;
-	return str_eq(json_get_str(running, "digest"), json_get_str(in->rollback.entry, "digest"));
+	return str_eq(api_image_digest(running), json_get_str(in->rollback.entry, "digest"));
+}
+
+/* Returns whether the API has rules, or a route that can take the calls of a documented operation.
+ * Only the newest documents show whether a rollback gets past these. */
+static bool settings_need_comparison(const struct json *settings)
+{
+	json_foreach (route, json_get(settings, "routes"))
+		if (json_get_bool(route, "undocumented", false))
+			return true;
+	return json_len(json_get(settings, "operations")) > 0;
+}
+
+static void lost_documents_refuse(
+	struct arena *a, const struct inputs *in, struct toolkit_scan *scan)
+{
+	struct reader r = { .a = a, .diagnostics = &scan->diagnostics, .document = "" };
+
+	reader_refuse(&r, "DefinitionNotFound",
+		(struct place){ .path = in->api.rollback_to ? "spec.rollbackTo" : "spec.image",
+			.is_field = true },
+		"the saved documents of the newest image are missing or damaged, so the rollback cannot be "
+		"checked against the API's rules and routes; instead of rolling back, apply the earlier "
+		"documents as an edit; apictl history %s -n %s shows where they are",
+		in->name, in->ns);
 }
 
 const char *rollback_guards_check(struct arena *a, const struct inputs *in,
@@ -98,6 +121,11 @@ const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 		return NULL;
 	if (!newest_documents_read(scratch, in, &newest))
 		newest.n_documents = 0;
+	if (!rollback_has_begun(in) && newest.n_documents == 0 &&
+		settings_need_comparison(in->api.settings)) {
+		lost_documents_refuse(a, in, scan);
+		return NULL;
+	}
 	if (!rollback_has_begun(in))
 		rollback_check_omissions(a, target, &newest, &scan->diagnostics);
 	if (!record)

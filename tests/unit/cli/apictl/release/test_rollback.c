@@ -580,6 +580,65 @@ static void a_rollback_leaves_no_guarded_operation_to_a_route(void **state UNUSE
 	}
 }
 
+static void a_rollback_is_refused_if_the_documents_to_compare_are_lost(void **state UNUSED)
+{
+	static const char *const specs[] = { "{'routes':[" REST "]}",
+		"{'operations':[{'match':'new','optional':true,'scopes':['admin']}]}", "{}" };
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(specs); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, false);
+		const char *bad = release(GUARDED_REFUND, specs[i / 2]);
+		const char *saved = json_str(
+			json_first(json_get(json_first(served_status(s, "history")), "documents")));
+
+		if (i % 2)
+			memory_delete(&s->memory, KIND_CONFIG_MAP, "shop", saved);
+		else
+			served_put(s, "ConfigMap", saved, "'binaryData':{'openapi.gz':'H4sI'}");
+		/* Without rules and routes, there is nothing to compare. */
+		if (str_eq(specs[i / 2], "{}")) {
+			assert_true(roll_back());
+			continue;
+		}
+		assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+		assert_error("apply the earlier documents as an edit");
+		assert_false(roll_back());
+		assert_error("apply the earlier documents as an edit");
+		assert_string_equal(running(), bad);
+	}
+}
+
+static void rolled_back_is_true_only_while_that_image_serves(void **state UNUSED)
+{
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *pin =
+			arena_printf(a, "{'rollbackTo':'%s'}", first_release(a, is_member));
+
+		release(EXPORT, RULE);
+		served_spec(s, pin);
+		sharing_settle(s);
+		served_says(s, "Accepted", "False");
+		served_says(s, "RolledBack", "absent");
+		sharing_hold_rollouts(true);
+		sharing_block_reports(true);
+		served_spec(s, "{'operations':null}");
+		sharing_step(s);
+		served_says(s, "Accepted", "True");
+		served_says(s, "RolledBack", "absent");
+		sharing_hold_rollouts(false);
+		sharing_block_reports(false);
+		sharing_settle(s);
+		served_says(s, "RolledBack", "True");
+		served_spec(s, SHARING_TYPO);
+		sharing_settle(s);
+		served_says(s, "Accepted", "False");
+		served_says(s, "RolledBack", "True");
+	}
+}
+
 static void a_rollback_opens_no_hidden_or_secured_operation(void **state UNUSED)
 {
 	static const char *const cases[][2] = {
@@ -618,6 +677,8 @@ int main(void)
 		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
 		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
 		cmocka_unit_test(a_rollback_leaves_no_guarded_operation_to_a_route),
+		cmocka_unit_test(a_rollback_is_refused_if_the_documents_to_compare_are_lost),
+		cmocka_unit_test(rolled_back_is_true_only_while_that_image_serves),
 		cmocka_unit_test(a_rollback_opens_no_hidden_or_secured_operation),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_dry_run_judges_routes_and_prefixes_as_the_operator_does),
