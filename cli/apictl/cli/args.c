@@ -41,7 +41,10 @@ static const struct flag_row rows[] = {
 	{ "image", 'i', TEXT(image), "IMAGE", "existing gateway image to run; nothing is built" },
 	{ "hostname", 0, TEXT(hostname), "HOST", "expose the API by an Ingress with this host" },
 	{ "override", 0, YES(override), "replace what exists, and build even if the image exists" },
-	{ "to", 0, TEXT(to), "DIGEST", "full or abbreviated digest from apictl history" },
+	{ "from", 0, TEXT(from), "NAMESPACE", "namespace of the API that was tested" },
+	{ "from-context", 0, TEXT(from_context), "NAME",
+		"context of the kubeconfig for that namespace" },
+	{ "to", 0, TEXT(to), "TARGET", "see above" },
 	{ "end", 0, YES(end), "end the rollback and use the current documents" },
 
 	{ "apim", 0, TEXT(apim), "URL", "URL of the portal; the other URLs are derived from it" },

@@ -46,7 +46,9 @@ struct args {
 	const char *kubeconfig;
 	const char *context;
 	bool override;
-	const char *to; /* a digest */
+	const char *from; /* a namespace */
+	const char *from_context;
+	const char *to; /* a digest, or a namespace */
 	bool end;
 	bool all_namespaces;
 	bool wait;

@@ -147,10 +147,26 @@ const struct command commands[] = {
 		.about = "run a previous image of an API",
 		.more = "Each run goes back by one more image, and waits until the gateway serves it. If the operator\n"
 			"refuses the rollback, the command undoes it and fails. Edits to documents and hooks are not\n"
-			"deployed until you end the rollback with --end.\n\n"
+			"deployed until you end the rollback with --end, or promote another image.\n"
+			"--to takes a full or abbreviated digest from apictl history.\n\n"
 			"An image has only documents and hooks, so routes and settings are not rolled back. To undo\n"
 			"an edit of those, apply the API's previous manifest.\n\n"
 			"  apictl rollback online-store\n  apictl rollback online-store --end",
+	},
+	{
+		.verb = "promote",
+		.run = promote_run,
+		.cluster = true,
+		.flags = "name from from-context to dry-run timeout",
+		.required = "name from to",
+		.arguments = "NAME --from=NAMESPACE --to=NAMESPACE",
+		.about = "run a tested release of an API in another namespace",
+		.more = "Gives the API in the namespace of --to the documents, overlays, hooks and image of the API in\n"
+			"the namespace of --from, and waits until its gateway serves them. Routes, settings and\n"
+			"Securities are not copied. If the operator refuses the release, the command undoes it and fails.\n"
+			"--dry-run prints the objects instead, so that you can commit them to git.\n\n"
+			"  apictl promote store --from staging --to production\n"
+			"  apictl promote store --from shop --to shop --from-context staging",
 	},
 	{
 		.verb = "delete",

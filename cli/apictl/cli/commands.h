@@ -61,6 +61,7 @@ command_fn check_run;	/* lists what the operator would refuse or warn about */
 command_fn wait_run;
 command_fn history_run;
 command_fn rollback_run;
+command_fn promote_run;
 command_fn system_init_run; /* makes the passwords of the message bus, unless they exist.
 			       Idempotent, and safe to run twice at once */
 

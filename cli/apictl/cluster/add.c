@@ -129,7 +129,7 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 		json_set_int(cli->arena, json_sub(cli->arena, body, "spec"), "replicas", 1);
 	if (!precheck_api(cli, body, add.api, &add.documents, err))
 		return false;
-	if (make_configmaps(cli, &add, err) && publish_api(cli, body, add.api, err)) {
+	if (make_configmaps(cli, &add, err) && publish_object(cli, body, add.api, err)) {
 		publish_warn_of_rollback(add.api);
 		publish_name_next_step(cli, args->name);
 		return true;

@@ -96,7 +96,7 @@ static bool changes_find(struct cli *cli, const struct args *args, struct toolki
 		return false;
 	edited = old;
 	edited.api = api_copy_for_digest(cli->arena, old.api, NULL);
-	digest = json_str(json_path(old.api, "status", "image", "digest", NULL));
+	digest = api_image_digest(json_path(old.api, "status", "image", NULL));
 	if (!old.is_served && api_history_find(old.api, digest))
 		old.api = api_copy_for_digest(cli->arena, old.api, digest);
 	before = view_cluster(&old);

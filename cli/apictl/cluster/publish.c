@@ -235,7 +235,7 @@ bool publish_document(struct cli *cli, const char *name, const struct document *
 	return replace_document(cli, live, d, err);
 }
 
-bool publish_api(struct cli *cli, struct json *body, const struct json *live, struct err *err)
+bool publish_object(struct cli *cli, struct json *body, const struct json *live, struct err *err)
 {
 	return live ? patch(cli, body, live, err) : create(cli, json_prune(body), false, err);
 }

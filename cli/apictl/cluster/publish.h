@@ -50,8 +50,8 @@ bool publish_other_user(struct cli *cli, const char *config_map, const char *api
 bool publish_document(struct cli *cli, const char *name, const struct document *d,
 	const struct json *live, struct err *err) MUST_CHECK;
 
-/* Creates the API (live NULL) or makes it so, and prints what became of it. */
-bool publish_api(
+/* Creates an API or ConfigMap (live NULL) or patches it, and prints what became of it. */
+bool publish_object(
 	struct cli *cli, struct json *body, const struct json *live, struct err *err) MUST_CHECK;
 
 /* An edit of an API that is rolled back has no effect yet. api may be NULL. */

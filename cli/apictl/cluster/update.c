@@ -101,7 +101,7 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 		return false;
 	if (!precheck_api(cli, body, api, documents.n ? &documents : &stored, err) ||
 		!update_documents(cli, &documents, &names, err) ||
-		(spec && !publish_api(cli, body, api, err)))
+		(spec && !publish_object(cli, body, api, err)))
 		return false;
 	publish_warn_of_rollback(api);
 	publish_name_next_step(cli, args->name);

@@ -1,0 +1,437 @@
+/* `apictl promote` between two clusters in memory. The target's operator reconciles after each
+ * write of the command, so it sees every intermediate state. */
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/release/promote.h"
+#include "cli/apictl/release/promotion.h"
+#include "lib/api/api.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "lib/yaml/yaml.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+#define HOOKED "x-apim-request-hook: a.lua"
+#define OVERLAY                                                                                    \
+	"'data':{'o.yaml':'{overlay: 1.0.0, info: {title: o, version: v1}, "                       \
+	"actions: [{target: $.info, update: {title: changed}}]}'}"
+
+static struct served *s; /* the target */
+static struct kube_ops plain;
+static const char *rejection; /* the first one that the target's status has shown */
+static char output[4096];
+static struct err err;
+
+static void operator_runs(int ms UNUSED)
+{
+	static const char *const failures[][2] = { { "Accepted", "False" },
+		{ "ResolvedRefs", "False" }, { "Stalled", "True" } };
+
+	sharing_step(s);
+	for (size_t i = 0; i < ARRAY_LEN(failures) && !rejection; i++) {
+		const struct json *c =
+			status_condition(served_get(s, KIND_API, "store"), failures[i][0]);
+
+		if (str_eq(json_get_str(c, "status"), failures[i][1]) &&
+			!str_eq(json_get_str(c, "reason"), "RolledBack"))
+			rejection = json_get_str(c, "message");
+	}
+}
+
+static bool apply_and_reconcile(
+	void *self, struct arena *a, struct kube_apply *applies, size_t n, struct err *e)
+{
+	const bool ok = plain.apply(self, a, applies, n, e);
+
+	operator_runs(0);
+	return ok;
+}
+
+static bool create_and_reconcile(void *self, struct arena *a, const struct json *body,
+	const char *manager, const struct json **ret, struct err *e)
+{
+	const bool ok = plain.create(self, a, body, manager, ret, e);
+
+	operator_runs(0);
+	return ok;
+}
+
+static struct cli cli_open(void)
+{
+	struct cli cli = { .arena = s->arena, .ns = "shop", .pause = operator_runs };
+
+	memset(output, 0, sizeof(output));
+	rejection = NULL;
+	cli.kube = plain = memory_kube(&s->memory);
+	cli.kube.apply = apply_and_reconcile;
+	cli.kube.create = create_and_reconcile;
+	cli.out = fmemopen(output, sizeof(output) - 1, "w");
+	return cli;
+}
+
+static bool promote_with(struct served *from, struct args args)
+{
+	struct cli source = { .arena = s->arena, .kube = memory_kube(&from->memory), .ns = "shop" };
+	struct cli target = cli_open();
+
+	args.name = "store";
+	const bool ok = promote_between(&source, &target, &args, &err);
+
+	(void)fclose(target.out);
+	return ok;
+}
+
+static void promote(struct served *from)
+{
+	if (!promote_with(from, (struct args){ .timeout = 60 }))
+		fail_msg("%s", err.msg);
+	if (rejection)
+		fail_msg("the status showed: %s", rejection);
+	served_says(s, "Ready", "True");
+	served_says(s, "Stalled", "absent");
+}
+
+static void assert_refused(struct served *from, const char *text)
+{
+	assert_false(promote_with(from, (struct args){ .timeout = 60 }));
+	if (!strstr(err.msg, text))
+		fail_msg("\"%s\" lacks \"%s\"", err.msg, text);
+}
+
+static void run(command_fn *command, struct args args)
+{
+	struct cli cli = cli_open();
+
+	args.name = "store";
+	args.timeout = 60;
+	const bool ok = command(&cli, &args, &err);
+
+	(void)fclose(cli.out);
+	if (!ok)
+		fail_msg("%s", err.msg);
+}
+
+/* Returns a cluster that serves this version. Create all of them before the target. */
+static struct served *staging(struct arena *a, const char *version, const char *spec)
+{
+	struct served *from = sharing_new(a);
+
+	served_configure(from, "controller-config", "{'dockerRegistry':'http://reg:5000/test'}");
+	served_put(from, "ConfigMap", "hooks",
+		arena_printf(a, "'data':{'a.lua':'local %s = 1'}", version));
+	served_put(from, "ConfigMap", "overlay", OVERLAY);
+	served_document(from, version, strstr(spec, "hooks") ? HOOKED : "");
+	served_spec(from, spec);
+	sharing_settle(from);
+	served_says(from, "Ready", "True");
+	return from;
+}
+
+static void production(struct arena *a, const char *spec)
+{
+	s = sharing_new(a);
+	served_document(s, "v0", "");
+	served_spec(s, spec);
+	sharing_settle(s);
+}
+
+static const struct json *spec_of(struct served *cluster)
+{
+	return json_get(served_get(cluster, KIND_API, "store"), "spec");
+}
+
+static const char *digest_of(struct served *cluster)
+{
+	return api_image_digest(served_status(cluster, "image"));
+}
+
+static void assert_runs(struct served *from)
+{
+	assert_string_equal(digest_of(s), digest_of(from));
+	served_assert_has(s, served_template(s), "reg:5000/test/");
+	served_assert_has(s, served_template(s), digest_of(from));
+}
+
+static void assert_same_entries(struct served *from, const char *source, const char *target)
+{
+	assert_true(json_equal(json_get(served_get(from, KIND_CONFIG_MAP, source), "data"),
+		json_get(served_get(s, KIND_CONFIG_MAP, target), "data")));
+}
+
+static size_t copies_count(void)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct slot *, x, &s->memory.store.slots[KIND_CONFIG_MAP])
+		n += x->json && promotion_is_copy(x->ref.name);
+	return n;
+}
+
+static void a_promotion_moves_the_release_but_no_setting(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1",
+		"{'definition':{'hooks':['hooks'],'overlays':['overlay']},'basePath':'/test'}");
+	struct served *v2 = staging(a, "v2", "{}");
+
+	production(a, "{'basePath':'/live'}");
+	promote(v1);
+	assert_runs(v1);
+	assert_same_entries(v1, "doc", "doc");
+	assert_same_entries(v1, "hooks", "hooks");
+	assert_same_entries(v1, "overlay", "overlay");
+	assert_true(json_equal(
+		json_get(spec_of(s), "definition"), json_get(spec_of(v1), "definition")));
+	assert_string_equal(json_get_str(spec_of(s), "basePath"), "/live");
+	assert_int_equal(copies_count(), 0);
+	/* The gateway was rolled out once for its own image, and once for the promoted one. */
+	assert_int_equal(meta_generation(served_get(s, KIND_DEPLOYMENT, "store")), 2);
+	promote(v2);
+	assert_runs(v2);
+	served_assert_lacks(s, spec_of(s), "hooks");
+	promote(v1);
+	assert_runs(v1);
+}
+
+static void promoting_again_writes_nothing(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{}");
+
+	production(a, "{}");
+	promote(v1);
+	sharing_settle(s);
+	const unsigned int writes = s->memory.writes;
+
+	promote(v1);
+	assert_int_equal(s->memory.writes, writes);
+}
+
+static void promoted_images_are_rolled_back(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{}"), *v2 = staging(a, "v2", "{}");
+	struct served *v3 = staging(a, "v3", "{}");
+
+	production(a, "{}");
+	const char *own = digest_of(s);
+
+	promote(v1);
+	promote(v2);
+	served_says(s, "RolledBack", "absent");
+	run(history_run, (struct args){ 0 });
+	assert_non_null(strstr(output, arena_printf(a, "%.19s   yes", digest_of(v2))));
+	assert_int_equal(json_len(served_status(s, "history")), 3);
+	run(rollback_run, (struct args){ 0 });
+	assert_runs(v1);
+	served_says(s, "RolledBack", "apictl rollback store -n shop --end");
+	run(rollback_run, (struct args){ 0 });
+	assert_string_equal(digest_of(s), own);
+	run(rollback_run, (struct args){ .end = true });
+	assert_runs(v2);
+	run(rollback_run, (struct args){ 0 });
+	promote(v3);
+	assert_runs(v3);
+	assert_null(json_get(spec_of(s), "rollbackTo"));
+	served_says(s, "RolledBack", "absent");
+}
+
+static void an_image_that_the_target_has_built_too_is_no_rollback(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v0 = staging(a, "v0", "{}"), *v1 = staging(a, "v1", "{}");
+
+	production(a, "{}");
+	served_configure(s, "controller-config", "{'dockerRegistry':'http://reg:5000/test'}");
+	sharing_settle(s);
+	assert_runs(v0);
+	promote(v1);
+	promote(v0);
+	served_says(s, "RolledBack", "absent");
+	run(rollback_run, (struct args){ 0 });
+	assert_runs(v1);
+}
+
+static void the_target_keeps_the_names_of_its_config_maps(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{}");
+
+	production(a, "{}");
+	served_put(s, "ConfigMap", "live",
+		arena_printf(a, "'data':{'old.yaml':%s}",
+			json_text(a, json_string(a, served_text(s, "v0", "")))));
+	served_spec(s, "{'definition':{'configmapName':'live'}}");
+	sharing_settle(s);
+	promote(v1);
+	served_assert_has(s, spec_of(s), "\"configmapName\":\"live\"");
+	assert_same_entries(v1, "doc", "live");
+}
+
+static void a_config_map_that_is_not_the_apis_alone_is_unchanged(void **state UNUSED)
+{
+	for (int obstacle = 0; obstacle < 3; obstacle++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+		struct served *v2 = staging(a, "v2", "{'definition':{'hooks':['hooks']}}");
+		const char *name = obstacle == 0 ? "hooks" : "doc";
+
+		production(a, "{}");
+		if (obstacle == 0)
+			served_put(s, "ConfigMap", "hooks", "'data':{'of':'another program'}");
+		else if (obstacle == 1)
+			served_put(s, "ConfigMap", "doc", "'immutable':true");
+		else
+			sharing_add_member(s, "neighbour", "/n");
+		sharing_settle(s);
+		const struct json *before = served_get(s, KIND_CONFIG_MAP, name);
+
+		promote(v1);
+		promote(v2);
+		assert_runs(v2);
+		assert_true(json_equal(before, served_get(s, KIND_CONFIG_MAP, name)));
+		assert_int_equal(copies_count(), 1);
+		assert_non_null(strstr(output, "stands in for"));
+	}
+}
+
+static void a_member_is_promoted_without_a_pin(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+
+	production(a, "{'sharedGateway':'team'}");
+	promote(v1);
+	assert_null(json_get(spec_of(s), "image"));
+	assert_string_equal(json_get_str(served_status(s, "image"), "version"), "v1");
+	assert_same_entries(v1, "hooks", "hooks");
+}
+
+static void a_member_and_an_api_with_only_routes_can_be_the_source(void **state UNUSED)
+{
+#define ROUTES "'backends':[{'url':'http://products'}],'routes':[{'path':'/r/*','open':true}]"
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *member = staging(a, "v1", "{'sharedGateway':'team'}");
+	struct served *routes = staging(a, "v1", "{'definition':null,'basePath':'/t'," ROUTES "}");
+
+	production(a, "{'basePath':'/t'," ROUTES "}");
+	promote(member);
+	assert_runs(member);
+	promote(routes);
+	assert_runs(routes);
+}
+
+static void an_unfit_target_is_refused_before_any_write(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "{'definition':{'configmapName':null,'fromService':'products'}}",
+			"promote that service's image instead" },
+		{ SHARING_TYPO, "\"typo\" matches no operation" },
+		{ NULL, "apply the API's manifest there first" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *v1 = staging(a, "v1", "{}");
+
+		production(a, cases[i][0] ? cases[i][0] : "{}");
+		if (!cases[i][0])
+			memory_delete(&s->memory, KIND_API, "shop", "store");
+		const unsigned int writes = s->memory.writes;
+
+		assert_refused(v1, cases[i][1]);
+		assert_int_equal(s->memory.writes, writes);
+	}
+}
+
+static void only_what_the_source_serves_is_promoted(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *edited = staging(a, "v1", "{}");
+	struct served *unknown = staging(a, "v1", "{'image':'reg:5000/test/store:latest'}");
+
+	production(a, "{}");
+	served_document(edited, "v2", "");
+	assert_refused(edited, "has not seen the last change of ConfigMap");
+	assert_refused(unknown, "has no digest");
+}
+
+static void a_release_that_the_operator_refuses_is_undone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+
+	production(a, "{}");
+	served_configure(
+		s, "controller-config", "{'tenantIsolation':'true','imagesWithCredentials':'own'}");
+	sharing_settle(s);
+	const struct json *spec = spec_of(s), *document = served_get(s, KIND_CONFIG_MAP, "doc");
+
+	assert_refused(v1, "is refused, and was undone (RefNotPermitted)");
+	assert_true(json_equal(spec, spec_of(s)));
+	assert_true(json_equal(document, served_get(s, KIND_CONFIG_MAP, "doc")));
+	assert_int_equal(copies_count(), 0);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+}
+
+static void the_next_run_finishes_a_promotion_that_timed_out(void **state UNUSED)
+{
+	for (int is_newer = 0; is_newer < 2; is_newer++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *v1 = staging(a, "v1", "{}");
+		struct served *next = is_newer ? staging(a, "v2", "{}") : v1;
+
+		production(a, "{}");
+		sharing_hold_rollouts(true);
+		assert_false(promote_with(v1, (struct args){ .timeout = 0 }));
+		assert_non_null(strstr(err.msg, "run the command again"));
+		sharing_hold_rollouts(false);
+		promote(next);
+		assert_runs(next);
+		served_assert_has(s, spec_of(s), "\"configmapName\":\"doc\"");
+		assert_int_equal(copies_count(), 0);
+	}
+}
+
+static void a_dry_run_prints_objects_that_promote_when_they_are_applied(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+
+	production(a, "{'basePath':'/live'}");
+	const unsigned int writes = s->memory.writes;
+
+	assert_true(promote_with(v1, (struct args){ .dry_run = true }));
+	assert_int_equal(s->memory.writes, writes);
+	assert_null(strstr(output, "resourceVersion"));
+	assert_non_null(strstr(output, "basePath: /live"));
+	json_foreach (object, yaml_parse_all(a, output, strlen(output), &err))
+		memory_put(&s->memory, json_text(a, object));
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	assert_runs(v1);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_promotion_moves_the_release_but_no_setting),
+		cmocka_unit_test(promoting_again_writes_nothing),
+		cmocka_unit_test(promoted_images_are_rolled_back),
+		cmocka_unit_test(an_image_that_the_target_has_built_too_is_no_rollback),
+		cmocka_unit_test(the_target_keeps_the_names_of_its_config_maps),
+		cmocka_unit_test(a_config_map_that_is_not_the_apis_alone_is_unchanged),
+		cmocka_unit_test(a_member_is_promoted_without_a_pin),
+		cmocka_unit_test(a_member_and_an_api_with_only_routes_can_be_the_source),
+		cmocka_unit_test(an_unfit_target_is_refused_before_any_write),
+		cmocka_unit_test(only_what_the_source_serves_is_promoted),
+		cmocka_unit_test(a_release_that_the_operator_refuses_is_undone),
+		cmocka_unit_test(the_next_run_finishes_a_promotion_that_timed_out),
+		cmocka_unit_test(a_dry_run_prints_objects_that_promote_when_they_are_applied),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
