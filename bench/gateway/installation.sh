@@ -72,7 +72,7 @@ openssl rand 32 >"$TMP/replicas/key"
 echo gateway >"$TMP/usage/username"
 echo "$GATEWAY_PASSWORD" >"$TMP/usage/password"
 tee "$TMP/usage/ca.crt" >"$TMP/replicas/ca.crt" <<<"$NATS_CA_PEM"
-eventually curl -skf "$url/gateway/live"
+eventually curl -skf "$url/gateway/live/v2"
 
 jq -nc --slurpfile containers "$TMP/containers" --arg tmp "$TMP" --arg url "$url" --arg nats "nats://$bus" \
 	--rawfile ca "$TMP/front/tls.crt" '{$containers, variables: {PORTAL_LIVE_URL: "\($url)/gateway/live", PORTAL_CA: $ca, GATEWAY_QUOTAS_URL: $nats,

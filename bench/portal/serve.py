@@ -175,7 +175,7 @@ class Gateways:
                 if wait > 0:
                     time.sleep(wait)
                 self.clients[i].request(
-                    "GET", "/gateway/live", headers={"If-None-Match": self.tags[i]} if self.tags[i] else {}
+                    "GET", "/gateway/live/v2", headers={"If-None-Match": self.tags[i]} if self.tags[i] else {}
                 )
                 answer = self.clients[i].getresponse()
                 text = answer.read().decode()

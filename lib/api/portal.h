@@ -16,9 +16,6 @@ struct json;
 
 #define PORTAL_CONFIG_MAP "portal"
 
-/* This entry is "true" while the revocations do not fit into version 1 of the live list. */
-#define PORTAL_LIVE_LIST_FULL "liveListFull"
-
 /* This entry names the namespace that has the ConfigMaps of portal_status_name. */
 #define PORTAL_STATUS_NAMESPACE "statusNamespace"
 
@@ -27,14 +24,12 @@ struct json;
 #define PORTAL_STATUS_PREFIX "portal-status-"
 char *portal_status_name(struct arena *a, const char *ns, const char *api);
 
-/* This entry of that ConfigMap is "true" while a namespace publisher blocks a subscription. */
-#define PORTAL_HAS_BLOCKS "hasBlocks"
-
 /* This entry of that ConfigMap has the live list's lines for the API's blocked documents. Pods get
  * it as a file among their credentials, and use it until they have a list (ADR 161). */
 #define PORTAL_BLOCKS_FILE "blocked-documents"
 
-/* This member of an API's status.portal is true if all its pods can enforce such a block. */
+/* This member of an API's status.portal is always true. Without it, a portal of 0.9.0
+ * would refuse a team's block of a subscription during the upgrade. */
 #define PORTAL_BLOCKS_SUBSCRIPTIONS "blocksSubscriptions"
 
 struct portal_trust {

@@ -63,28 +63,6 @@ static struct json *released_convert(
 	return overrides;
 }
 
-static void released_annotate(struct arena *a, const struct entry *e, const struct json *overrides,
-	struct json *annotations)
-{
-	struct json *settings = json_object(a);
-	enum lifecycle state = STATE_CREATED;
-
-	json_foreach (override, overrides) {
-		const char *name = json_key(override);
-
-		if (!str_eq(name, "state"))
-			json_set(a, settings, name,
-				json_format(a, "{'value':%j,'over':%j}",
-					override_result(a, e, overrides, name),
-					json_get(e->declared, name)));
-	}
-	json_set_str(a, annotations, CATALOG_SETTINGS, json_text(a, settings));
-	(void)lifecycle_parse(json_str(override_result(a, e, overrides, "state")), &state);
-	if (e->gateway)
-		json_set_str(a, annotations, CATALOG_STATE_OVER,
-			state_over_text(a, e, state_over_uid(e, state)));
-}
-
 /* ---- the present form ---- */
 
 static struct json *damaged_replace(struct arena *a, const struct entry *e)
@@ -111,11 +89,4 @@ void overrides_read(struct arena *a, struct entry *e)
 	}
 	e->overrides = present ? stored : released_convert(a, e, stored);
 	e->has_released_overrides = !present;
-}
-
-void overrides_annotate(struct arena *a, const struct entry *e, const struct json *overrides,
-	struct json *annotations)
-{
-	json_set_str(a, annotations, CATALOG_OVERRIDES, json_text(a, overrides));
-	released_annotate(a, e, overrides, annotations);
 }

@@ -1,8 +1,7 @@
-/* Reads and writes the annotations in which a record stores its overrides (override.h).
+/* Reads the annotations in which a record stores its overrides (override.h).
  *
  * Releases up to 0.5.0 know only CATALOG_SETTINGS and CATALOG_STATE_OVER. These are converted if
- * CATALOG_OVERRIDES is missing. They are also still written, because an earlier portal runs beside
- * this one during an upgrade, and would otherwise drop every restriction.
+ * CATALOG_OVERRIDES is missing.
  */
 #ifndef PORTAL_CORE_OVERRIDE_ANNOTATIONS_H
 #define PORTAL_CORE_OVERRIDE_ANNOTATIONS_H
@@ -26,9 +25,5 @@ struct json;
 /* Sets e->overrides and e->has_released_overrides from e->record, and needs e->declared. A damaged
  * annotation results in the narrowest audience, because its restrictions are unknown. */
 void overrides_read(struct arena *a, struct entry *e);
-
-/* Adds the annotations for the overrides of an entry, which needs e->declared. */
-void overrides_annotate(struct arena *a, const struct entry *e, const struct json *overrides,
-	struct json *annotations);
 
 #endif

@@ -23,7 +23,7 @@ struct catalog;
 struct indexer;
 struct json;
 struct keyring_cache;
-struct live_cache;
+struct live_list;
 struct marks_cache;
 struct turn;
 struct watch_spec;
@@ -49,7 +49,7 @@ struct portal {
 	struct arena *arena;
 	struct keyring_cache *keyring;
 	struct marks_cache *marks;
-	struct live_cache *live;
+	struct live_list *live;
 };
 
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url);

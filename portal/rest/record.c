@@ -424,11 +424,10 @@ static void ties_annotate(struct arena *a, const struct record *r, struct json *
 
 void record_write(struct txn *t, const struct record *r)
 {
-	const struct entry overridden = overridden_entry(t, r);
 	struct json *annotations =
 		json_format(t->arena, "{%s:%s}", HISTORY, history_text(t, r->history));
 
-	overrides_annotate(t->arena, &overridden, r->overrides, annotations);
+	json_set_str(t->arena, annotations, CATALOG_OVERRIDES, json_text(t->arena, r->overrides));
 	json_set_str(t->arena, annotations, CATALOG_JOIN, r->join);
 	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
 	if (r->is_hidden)

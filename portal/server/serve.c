@@ -154,9 +154,7 @@ static void publish_metrics(struct serving *s)
 	add_metric(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
 	add_metric(&text, "usage_failures_total", totals_failures(s->totals));
 	str_addf(&text, "apim_store_used_ratio{store=\"live-list\"} %.3f\n",
-		live_used_ratio(&s->portal, LIVE_V2));
-	str_addf(&text, "apim_store_used_ratio{store=\"legacy-live-list\"} %.3f\n",
-		live_used_ratio(&s->portal, LIVE_V1));
+		live_used_ratio(&s->portal));
 	kube_metrics_add(s->kube, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
 }
@@ -259,15 +257,6 @@ static uint64_t synced_catalog_revision(void *arg)
 	return kube_watch_synced(s->watch) ? catalog_revision(s->portal.catalog) : 0;
 }
 
-/* An API's status shows whether its gateway can refuse spared keys. */
-static uint64_t synced_apis_revision(void *arg)
-{
-	const struct serving *s = arg;
-	const uint64_t catalog = synced_catalog_revision(arg);
-
-	return catalog > 0 ? catalog + indexer_changes(s->portal.apis) : 0;
-}
-
 /* Scopes depend on the catalog, on people's groups and on the owners of applications. The latter
  * two can change with every request, so the result changes at most once a second. */
 static uint64_t synced_scopes_revision(void *arg)
@@ -299,31 +288,30 @@ static uint64_t loaded_revision(void *arg)
 	return !s->portal.is_loading;
 }
 
-/* The announcement has the public keys, and reports whether the list for earlier gateway images is
- * full. It waits for the certificate, because a failed task is retried only after seconds. Gateways
- * that start before the announcement have their pods replaced. */
+/* The announcement has the public keys. It waits for the certificate, because a failed task is
+ * retried only after seconds. Gateways that start before the announcement have their pods replaced.
+ */
 static uint64_t announcement_revision(void *arg)
 {
 	const struct serving *s = arg;
 
 	if (s->portal.is_loading || !s->has_certificates)
 		return 0;
-	return 1 + 2 * indexer_changes(s->portal.secrets) +
-	       (live_used_ratio(&s->portal, LIVE_V1) > 1);
+	return 1 + indexer_changes(s->portal.secrets);
 }
 
 static void set_tasks(struct serving *s)
 {
 	const struct task tasks[] = {
 		{ "certificates", MINUTE_S, task_ensure_certificates, use_certificates, s, NULL },
-		{ "live lists", MEASURE_EVERY_S, live_measure, NULL, s, loaded_revision },
+		{ "live list", MEASURE_EVERY_S, live_measure, NULL, s, loaded_revision },
 		{ "announcement", MINUTE_S, task_announce, NULL, s, announcement_revision },
 		{ "expired revocations", HOUR_S, denylist_sweep, NULL, s, loaded_revision },
 		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL, NULL },
 		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL, NULL },
 		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
 		{ "spared API keys", MINUTE_S, spared_keys_maintain, NULL, s,
-			synced_apis_revision },
+			synced_catalog_revision },
 		{ "lost scopes", MINUTE_S, lost_scopes_revoke, NULL, s, synced_scopes_revision },
 		{ "deleted applications", HOUR_S, deletions_finish, NULL, s, deletions_revision },
 		{ "API statuses", MINUTE_S, statuses_publish, NULL, s, synced_catalog_revision },

@@ -4,7 +4,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
-#include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
@@ -90,18 +89,6 @@ static void blocked_document_add(struct statuses *all, struct entry *e)
 		arena_printf(a, "%s%s", earlier ? earlier : "", live_document_line(a, e)));
 }
 
-static void blocks_add(void *arg, const struct application *app)
-{
-	struct statuses *all = arg;
-
-	vec_foreach (const struct subscription *, s, &app->subscriptions) {
-		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
-
-		if (s->keeps_credentials && e && e->api.name)
-			json_set_str(all->t->arena, status_data(all, e), PORTAL_HAS_BLOCKS, "true");
-	}
-}
-
 static bool unwanted_delete(void *arg, const char *text, size_t n)
 {
 	struct statuses *all = arg;
@@ -124,7 +111,6 @@ void statuses_publish(struct txn *t)
 	vec_foreach (struct entry *, e, catalog_documents(p->catalog))
 		if (e->api.name && lifecycle_blocks_calls(e->state))
 			blocked_document_add(&all, e);
-	applications_each(p->applications, NULL, SUBSCRIPTION_KEEPS_CREDENTIALS, blocks_add, &all);
 	indexer_each(p->settings, PORTAL_STATUS_PREFIX, unwanted_delete, &all);
 	json_foreach (data, all.wanted) {
 		const struct json *stored =

@@ -19,7 +19,6 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/keys/keyring.h"
-#include "portal/token/revocation/live.h"
 
 #define SERVICE "wso2apim"
 #define ANNOTATION_NAMES "apim.wso2.com/names"
@@ -158,9 +157,6 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 
 	json_set_str(
 		t->arena, json_sub(t->arena, map, "data"), PORTAL_STATUS_NAMESPACE, t->portal->ns);
-	if (live_used_ratio(t->portal, LIVE_V1) > 1)
-		json_set_str(
-			t->arena, json_sub(t->arena, map, "data"), PORTAL_LIVE_LIST_FULL, "true");
 	return map;
 }
 

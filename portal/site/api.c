@@ -19,10 +19,6 @@
 
 enum {
 	MAX_DESCRIPTION = 400, /* bytes, in a summary */
-	/* The first gateway images that refuse all callers of a blocked API, and the first that
-	 * block single documents and know their former names. */
-	STAGE_VERSION_BLOCKS = 6,
-	STAGE_VERSION_DOCUMENTS = 7,
 };
 
 bool site_lists(const struct txn *t, const struct entry *e)
@@ -156,35 +152,6 @@ void site_token_service(struct txn *t)
 			portal_is_self_signed(t)));
 }
 
-static bool api_has_other_documents(struct txn *t, const struct entry *e)
-{
-	vec_foreach (const struct entry *, other, catalog_entries(t->portal->catalog))
-		if (other != e && other->api.name && str_eq(other->gateway, e->gateway))
-			return true;
-	return false;
-}
-
-/* Returns a sentence for each promise of access that the gateway's image cannot keep. */
-static struct json *image_warnings(struct txn *t, const struct entry *e)
-{
-	struct arena *a = t->arena;
-	const struct json *api = indexer_get(t->portal->apis, a, e->api.ns, e->api.name);
-	const struct json *image = json_path(api, "status", "image", NULL);
-	const int64_t version = json_get_int(image, "stageVersion", 1);
-	struct json *warnings = json_array(a);
-
-	if (!image || version >= STAGE_VERSION_DOCUMENTS)
-		return warnings;
-	if (api_has_other_documents(t, e))
-		json_add_str(a, warnings,
-			"It keeps serving a blocked or retired document until all documents of the API are blocked or retired.");
-	if (version < STAGE_VERSION_BLOCKS)
-		json_add_str(a, warnings, "It may admit some callers to a blocked or retired API.");
-	json_add_str(a, warnings,
-		"It refuses tokens and keys that were issued under another title or version.");
-	return warnings;
-}
-
 static struct json *api_details(struct txn *t, const struct entry *e)
 {
 	struct arena *a = t->arena;
@@ -220,8 +187,6 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 		json_set_str(a, api, "etag", state_of_api(t, e, settings).etag);
 		json_set(a, api, "settings", settings);
 	}
-	if (e->api.name && sees_cluster(t, e))
-		json_set(a, api, "imageWarnings", image_warnings(t, e));
 	return api;
 }
 

@@ -228,8 +228,7 @@ static struct json *api_claim(struct arena *a, const struct subscribed *s)
 		"'subscriberTenantDomain':'" TENANT "','subscriptionTier':%s}",
 		e->title, e->version, e->context, e->provider, s->subscription->policy);
 
-	/* Older gateway images take a missing claim to mean every gateway. So only a waiting
-	 * import, which has no namesake, goes without it. The live list binds such a token after
+	/* The gateway of a waiting import is not known yet. The live list binds such a token after
 	 * the join. */
 	if (e->join != JOIN_WAITING)
 		json_set_str(a, claim, "gateway", e->gateway ? e->gateway : NO_GATEWAY);

@@ -12,6 +12,5 @@ void endpoint_soap(struct txn *t);
 void endpoint_jwks(struct txn *t);
 void endpoint_metadata(struct txn *t);
 void endpoint_live(struct txn *t);
-void endpoint_live_v2(struct txn *t);
 
 #endif

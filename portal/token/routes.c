@@ -61,13 +61,9 @@ static const struct route routes[] = {
 		.summary = "the same, at the place that belongs to the issuer's URL",
 		.handle = endpoint_metadata },
 	{ .method = "GET",
-		.path = "/gateway/live",
+		.path = "/gateway/live/v2",
 		.summary = "revoked tokens and blocked APIs, for gateways",
 		.handle = endpoint_live },
-	{ .method = "GET",
-		.path = "/gateway/live/v2",
-		.summary = "the same in a shorter format, for current gateways",
-		.handle = endpoint_live_v2 },
 };
 
 const struct route_table token_routes = { routes, ARRAY_LEN(routes) };

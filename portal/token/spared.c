@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/map.h"
@@ -21,22 +20,6 @@ enum {
 	MAX_APPLICATIONS = 16, /* in one transaction */
 };
 
-/* Returns whether the entry's API has pods that ignore the live list's lines "block:". An API that
- * is absent, or has just been created again, has none. */
-static bool gateway_ignores_blocks(struct txn *t, const struct entry *e)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct json *status;
-	struct ref api;
-
-	if (!e->gateway)
-		return false;
-	api = gateway_ref(a, KIND_API, e->gateway);
-	status = json_get(indexer_get(t->portal->apis, a, api.ns, api.name), "status");
-	return !json_get_bool(json_get(status, "portal"), PORTAL_BLOCKS_SUBSCRIPTIONS,
-		!live_image_reads_v1(json_get(status, "image")));
-}
-
 /* ---- when a subscription ends ---- */
 
 const char *sparing_obstacle(
@@ -48,8 +31,6 @@ const char *sparing_obstacle(
 		return "the subscription is not active";
 	if (!e)
 		return "the portal no longer knows this API";
-	if (gateway_ignores_blocks(t, e))
-		return "the gateway of this API is too old to refuse a key that is valid elsewhere";
 	if (!live_has_room(t, app->owner))
 		return "the portal's list of refusals for gateways has no room";
 	return NULL;
@@ -109,32 +90,24 @@ static bool item_is_unenforced(struct search *search, struct span item)
 		const struct entry *e = former_item_entry(t, text);
 
 		verdict = arena_alloc(t->arena, sizeof(*verdict));
-		*verdict = e ? gateway_ignores_blocks(t, e) : str_starts(text, FORMER_DOCUMENT);
+		*verdict = !e && str_starts(text, FORMER_DOCUMENT);
 		map_set(t->arena, &search->verdicts, item, verdict);
 	}
 	return *verdict;
 }
 
-static bool key_is_unenforced(
-	struct search *search, const struct application *app, const struct long_key *k)
+static bool key_is_unenforced(struct search *search, const struct long_key *k)
 {
-	json_foreach (item, k->subscriptions) {
-		const struct entry *e;
-
-		if (!json_is_str(item) || !item_is_unenforced(search, span_of(json_str(item))))
-			continue;
-		e = former_item_entry(search->t, json_str(item));
-		if (!e || !subscription_resumes_keys(application_subscription_to(app, e)))
+	json_foreach (item, k->subscriptions)
+		if (json_is_str(item) && item_is_unenforced(search, span_of(json_str(item))))
 			return true;
-	}
 	return false;
 }
 
-static bool key_is_selected(
-	struct search *search, const struct application *app, const struct long_key *k)
+static bool key_is_selected(struct search *search, const struct long_key *k)
 {
 	if (!search->entries)
-		return key_is_unenforced(search, app, k);
+		return key_is_unenforced(search, k);
 	vec_foreach (const struct entry *, e, search->entries)
 		if (long_key_was_spared_at(k, e))
 			return true;
@@ -164,7 +137,7 @@ static void application_examine(struct search *search, struct span text)
 
 	application_decode(scratch, json_parse(scratch, text.at, text.n, &impossible), &app);
 	vec_foreach (const struct long_key *, k, &app.long_keys)
-		if (key_is_selected(search, &app, k)) {
+		if (key_is_selected(search, k)) {
 			vec_add(a, &search->applications, arena_dup(a, app.id));
 			return;
 		}
@@ -192,7 +165,7 @@ static void selected_keys_revoke(struct search *search, const char *id)
 		return;
 	application_decode(t->arena, object, &app);
 	vec_foreach (struct long_key *, k, &app.long_keys)
-		vec_add(t->arena, key_is_selected(search, &app, k) ? &revoked : &kept, k);
+		vec_add(t->arena, key_is_selected(search, k) ? &revoked : &kept, k);
 	app.long_keys = kept;
 	if (!denylist_add_keys(t, &app, &revoked))
 		return;

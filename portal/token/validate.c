@@ -2,7 +2,7 @@
  * API.
  *
  * The response has two parts (ADR 141). Its header describes the token, and our gateways decide
- * from that. Its body has a verdict for older images and WSO2's gateways. The request does not
+ * from that. Its body has a verdict for WSO2's gateways. The request does not
  * identify the gateway, so that verdict must be right for every API with the request's context and
  * version. */
 #include "gateway/core/auth/live/format.h"

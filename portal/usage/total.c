@@ -83,7 +83,7 @@ static const struct entry *entry_of_line(
 }
 
 /* Returns the line's plan, or else the subscription's plan at that time. Gateways report no plan
- * for a call that was refused early, and older images never do. */
+ * for a call that was refused early. */
 static const char *plan_of_line(const struct usage_line *l, const struct subscription *s)
 {
 	if (name_is_title(json_get_str(l->json, "plan")))

@@ -30,8 +30,6 @@ struct revoked {
 	const char *api;
 	size_t n;
 	bool api_is_blocked;
-	bool lacks_bindings;
-	bool announces_bindings;
 	/* These save the hashing if the list has no line of that kind. */
 	bool has_hashes;
 	bool has_blocks;
@@ -260,8 +258,6 @@ static void line_read(struct arena *a, struct revoked *r, struct span line)
 	r->has_hashes |= span_starts_nocase(line, "hash:");
 	r->has_blocks |= span_starts_nocase(line, "block:");
 	r->has_suspensions |= span_is(span_trim(span_from(line, word.n)), "suspended");
-	r->lacks_bindings |= span_is(line, REVOKED_WITHOUT_BINDINGS);
-	r->announces_bindings |= span_is(line, LIVE_BINDINGS_KNOWN);
 	if (span_starts_nocase(line, "api:"))
 		vec_add(a, &r->api_lines, arena_dupn(a, line.at, line.n));
 }
@@ -351,15 +347,16 @@ static const char *hash_value(const struct revoked *r, struct arena *a, const ch
 	return value.n > 0 ? arena_dupn(a, value.at, value.n) : NULL;
 }
 
-const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
-	const char *title, const char *version)
+const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id, const char *key)
 {
-	return has_hashes(r) ? hash_value(r, a, revoked_hash(a, id, r->api, title, version)) : NULL;
+	return has_hashes(r)
+		       ? hash_value(r, a, live_subscription_hash(a, LIVE_PLAN, id, r->api, key))
+		       : NULL;
 }
 
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id)
 {
-	return r && r->has_suspensions && hash_value(r, a, revoked_hash(a, id, "", "", ""));
+	return r && r->has_suspensions && hash_value(r, a, live_application_hash(a, id));
 }
 
 enum live_block revoked_subscription_block(
@@ -375,16 +372,13 @@ enum live_block revoked_subscription_block(
 	return span_is(keys, "keys") ? LIVE_BLOCKS_API_KEYS : LIVE_BLOCKS_CLIENT;
 }
 
-bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
-	const char *version)
+bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *key)
 {
 	const char *keys;
 
-	if (r && r->lacks_bindings && !r->announces_bindings)
-		return true;
 	if (!has_hashes(r))
 		return false;
-	keys = hash_value(r, a, revoked_binding_hash(a, id, r->api, title, version));
+	keys = hash_value(r, a, live_subscription_hash(a, LIVE_BINDING, id, r->api, key));
 	return str_eq(keys, "all") || (str_eq(keys, "sandbox") && str_starts(id, "S_"));
 }
 

@@ -54,12 +54,11 @@ struct live_document {
 
 struct live_document revoked_document(const struct revoked *r, const char *base_path);
 
-/* In the following functions, `id` begins with a client id. For a document with a key, pass that
- * key as the title, and "" as the version. */
+/* In the following functions, `id` begins with a client id, and `key` is that of a
+ * live_document. */
 
 /* Returns the subscription's plan, or NULL if it has never changed. */
-const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
-	const char *title, const char *version);
+const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id, const char *key);
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id);
 
 enum live_block {
@@ -72,10 +71,8 @@ enum live_block {
 enum live_block revoked_subscription_block(
 	const struct revoked *r, struct arena *a, const char *id, const char *key);
 
-/* Returns whether a credential that names no gateway is bound to this API. A portal without
- * bindings matches imports by title alone, so its credentials are bound until it is upgraded. */
-bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
-	const char *version);
+/* Returns whether a credential that names no gateway is bound to this API. */
+bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *key);
 
 struct deprecation {
 	const char *base_path;

@@ -51,8 +51,6 @@ static struct token_subscription subscription_find(const struct decision *d, con
 bool subscription_is_covered(const struct decision *d, const struct token *t)
 {
 	const struct token_subscription s = subscription_find(d, t);
-	const struct live_document *document = decision_document(d);
-	const struct contract_api *api = d->route.api;
 	const struct core *core = d->core;
 
 	if (!s.tier)
@@ -60,9 +58,7 @@ bool subscription_is_covered(const struct decision *d, const struct token *t)
 	if (s.names_gateway || !core->contract->object || !token_is_from_portal(core, t))
 		return true;
 	/* The portal issued this for an import that had not joined a running API. */
-	if (*document->key.text)
-		return revoked_is_bound(core->live, d->a, t->id, document->key.text, "");
-	return revoked_is_bound(core->live, d->a, t->id, api->title, api->version);
+	return revoked_is_bound(core->live, d->a, t->id, decision_document(d)->key.text);
 }
 
 enum refusal_id subscription_block_refusal(const struct decision *d, const struct token *t)
@@ -73,18 +69,6 @@ enum refusal_id subscription_block_refusal(const struct decision *d, const struc
 	if (block == LIVE_BLOCKS_API_KEYS && texts_have(t->audience, API_KEY_PORTAL_AUDIENCE))
 		return REFUSAL_KEY_COVERAGE;
 	return block == LIVE_BLOCKS_CLIENT ? REFUSAL_SUBSCRIPTION_BLOCKED : REFUSAL_NONE;
-}
-
-/* Returns NULL if the plan has never changed. */
-static const char *changed_plan(const struct decision *d)
-{
-	const struct live_document *document = decision_document(d);
-	const struct contract_api *api = d->route.api;
-	const char *client = client_of(d->token);
-
-	if (*document->key.text)
-		return revoked_plan(d->core->live, d->a, client, document->key.text, "");
-	return revoked_plan(d->core->live, d->a, client, api->title, api->version);
 }
 
 const char *subscription_resolve(struct decision *d)
@@ -99,6 +83,7 @@ const char *subscription_resolve(struct decision *d)
 		d->verdict->subscribed_title = arena_dup(d->a, s.title);
 		d->verdict->subscribed_version = arena_dup(d->a, s.version);
 	}
-	changed = changed_plan(d);
+	changed = revoked_plan(
+		d->core->live, d->a, client_of(d->token), decision_document(d)->key.text);
 	return changed ? changed : s.tier;
 }

@@ -22,9 +22,6 @@ enum {
 	FIRST_TIMEOUT_MS = 2000,
 	/* Failures double the timeout, to give a busy portal time. */
 	MAX_TIMEOUT_MS = 10 * 1000,
-	/* While the portal is upgraded, an old replica's list lacks what a new one has revoked. So
-	 * version 1 is not used for this long after a response with version 2. */
-	FALLBACK_DELAY_S = 60,
 	MAX_ETAG = 200,
 	MAX_CAUSE = 200,
 };
@@ -32,16 +29,13 @@ enum {
 struct poller {
 	const char *url;
 	struct contract_target server;
-	const char *v1_path;
-	const char *v2_path;
+	const char *path;
 	X509_STORE *trust; /* if NULL, the CAs of backends are used */
 	const char *file;  /* where the list is stored */
 
 	/* Only the worker that polls uses the rest. */
 	struct apim *apim;
 	struct fetch *call; /* in progress */
-	bool is_v1;	    /* the version that the call asks for */
-	bool etag_is_v1;
 	ngx_event_t timer;
 	ngx_msec_t timeout_ms;
 	ngx_msec_t started_ms;
@@ -101,14 +95,14 @@ bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 	poller = arena_alloc(m->arena, sizeof(*poller));
 	poller->url = arena_dup(m->arena, url);
 	poller->file = arena_dupn(m->arena, (const char *)m->live_file.data, m->live_file.len);
-	if (!jwks_url_parse(m->arena, poller->url, &poller->server, &poller->v1_path, &err)) {
+	if (!jwks_url_parse(m->arena, poller->url, &poller->server, &poller->path, &err)) {
 		ngx_conf_log_error(
 			NGX_LOG_EMERG, cf, 0, "PORTAL_LIVE_URL: \"%s\": %s", poller->url, err.msg);
 		return false;
 	}
-	const struct span path = span_before(span_of(poller->v1_path), '?');
+	const struct span path = span_before(span_of(poller->path), '?');
 
-	poller->v2_path = arena_printf(
+	poller->path = arena_printf(
 		m->arena, "%.*s" LIVE_V2_SUFFIX "%s", (int)path.n, path.at, path.at + path.n);
 	set_trust(cf, m, poller);
 	m->features[FEATURE_REVOCATION_POLL] = poller;
@@ -136,13 +130,12 @@ static bool write_all(int fd, struct span text)
 
 /* Replaces the file atomically. The temporary name contains the pid, because workers of two
  * configurations may write at the same time. */
-static bool write_list(struct poller *poller, struct span head, struct span text)
+static bool write_list(struct poller *poller, struct span text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *temporary = arena_printf(a, "%s.%d", poller->file, (int)getpid());
 	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	bool ok = fd >= 0 && write_all(fd, head) && write_all(fd, text) &&
-		  fstat(fd, &poller->written) == 0;
+	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &poller->written) == 0;
 
 	if (fd >= 0 && close(fd) != 0)
 		ok = false;
@@ -206,36 +199,21 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 	return true;
 }
 
-/* Returns the text that precedes the stored list. During an upgrade, the portal may be older than
- * the gateway. */
-static struct span list_head(struct span etag)
-{
-	if (memmem(etag.at, etag.n, REVOKED_ETAG_BINDINGS, strlen(REVOKED_ETAG_BINDINGS)))
-		return span_of("");
-	return span_of(REVOKED_WITHOUT_BINDINGS "\n");
-}
-
-static bool has_etag(const struct poller *poller)
-{
-	return poller->etag[0] && poller->etag_is_v1 == poller->is_v1;
-}
-
 static bool list_store(struct poller *poller, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
 
-	if (answer->status == 304 && has_etag(poller))
+	if (answer->status == 304 && poller->etag[0])
 		return true;
 	if (answer->status != 200)
 		return err_set(err, ERR_INVALID, "status %d, expected 200", answer->status);
 	if (!check_list(answer, &etag, err))
 		return false;
 	poller->etag[0] = '\0';
-	if (!write_list(poller, list_head(etag), answer->body))
+	if (!write_list(poller, answer->body))
 		return err_set(err, ERR_BUG, "\"%s\" cannot be written", poller->file);
 	ngx_memcpy(poller->etag, etag.at, etag.n);
 	poller->etag[etag.n] = '\0';
-	poller->etag_is_v1 = poller->is_v1;
 	return true;
 }
 
@@ -247,8 +225,6 @@ static bool list_exists(const struct poller *poller)
 static void note_success(struct poller *poller)
 {
 	metrics_live(poller->apim)->answered_s = (ngx_atomic_t)ngx_time();
-	if (!poller->is_v1)
-		metrics_live(poller->apim)->v2_answered_s = (ngx_atomic_t)ngx_time();
 	poller->timeout_ms = FIRST_TIMEOUT_MS;
 	if (poller->cause[0])
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
@@ -275,14 +251,6 @@ static bool is_starting(const struct poller *poller)
 	return first_list_progress(poller->apim) < FIRST_LIST_OVERDUE;
 }
 
-static bool needs_fallback(const struct poller *poller, const struct answer *answer)
-{
-	const time_t v2_answered_s = (time_t)metrics_live(poller->apim)->v2_answered_s;
-
-	return !poller->is_v1 && answer && answer->status == NGX_HTTP_NOT_FOUND &&
-	       ngx_time() - v2_answered_s >= FALLBACK_DELAY_S;
-}
-
 static enum first_list progress_now(const struct poller *poller)
 {
 	if (list_exists(poller))
@@ -297,18 +265,12 @@ static void on_response(void *arg, const struct answer *answer, const char *why)
 	struct err err;
 
 	poller->call = NULL;
-	if (needs_fallback(poller, answer)) {
-		poller->is_v1 = true;
-		ngx_add_timer(&poller->timer, 1);
-		return;
-	}
 	if (!answer)
 		note_failure(poller, why);
 	else if (!list_store(poller, answer, &err))
 		note_failure(poller, err.msg);
 	else
 		note_success(poller);
-	poller->is_v1 = false;
 	first_list_advance(poller->apim, progress_now(poller));
 	tick_schedule(&poller->timer, is_starting(poller) ? START_RETRY_MS : TICK_IDLE_MS);
 }
@@ -319,7 +281,7 @@ static void list_fetch(struct poller *poller)
 	struct fetch_request call = {
 		.to = { .target = &poller->server, .trust = poller->trust },
 		.method = "GET",
-		.target = poller->is_v1 ? poller->v1_path : poller->v2_path,
+		.target = poller->path,
 		.headers = headers,
 		.is_optional = true,
 		.max_bytes = LIVE_MAX_BYTES + LIVE_HEADER_BYTES,
@@ -338,7 +300,7 @@ static void list_fetch(struct poller *poller)
 	/* The ETag describes only the file that this worker has written. */
 	if (!file_is_unchanged(poller))
 		poller->etag[0] = '\0';
-	if (has_etag(poller))
+	if (poller->etag[0])
 		(void)snprintf(headers, sizeof(headers),
 			"Accept: text/plain\r\nIf-None-Match: %s\r\n", poller->etag);
 	poller->call = fetch_start(poller->apim, &call);

@@ -3,8 +3,6 @@
  * One worker requests the list from the portal every two seconds and writes it to a file that all
  * workers watch (revocation_files.c). If a request fails, the last list stays in use, even after a
  * restart of the gateway. first_list.h describes the time before the first list.
- *
- * Each poll asks for version 2 of the list, and then for version 1 if the portal responds with 404.
  */
 #ifndef GATEWAY_NGINX_AUTH_REVOCATION_POLL_H
 #define GATEWAY_NGINX_AUTH_REVOCATION_POLL_H

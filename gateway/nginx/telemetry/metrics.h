@@ -17,8 +17,7 @@ enum spans_outcome {
 
 /* The state of polling the portal's revocation list. One worker writes it, and all read it. */
 struct live_numbers {
-	ngx_atomic_t answered_s;    /* when the portal answered last */
-	ngx_atomic_t v2_answered_s; /* the same for version 2 of the list, or 0 */
+	ngx_atomic_t answered_s; /* when the portal answered last */
 	ngx_atomic_t failures;
 	ngx_atomic_t progress; /* enum first_list */
 };

@@ -465,32 +465,14 @@ void rest_subscription_move(struct txn *t)
 
 /* ---- blocking and approving ---- */
 
-/* Returns whether api-svc reports that all pods of the API read the live list's lines "block:". */
-static bool gateway_blocks_subscriptions(struct txn *t, const char *gateway)
-{
-	const struct ref ref = gateway_ref(t->arena, KIND_API, gateway);
-	const struct json *api = indexer_get(t->portal->apis, t->arena, ref.ns, ref.name);
-
-	return json_is_true(json_path(api, "status", "portal", PORTAL_BLOCKS_SUBSCRIPTIONS, NULL));
-}
-
 /* Stops the existing credentials of a subscription that is being blocked. They may cover other
  * namespaces, so only a global publisher revokes them. */
 static bool credentials_stop(struct txn *t, struct application *app, struct subscription *s)
 {
-	const char *gateway = catalog_gateway(t->portal->catalog, s->api);
-
 	if (caller_publishes_all(&t->caller))
 		return subscription_revoke(t, app, s);
-	if (!subscription_has_credentials(s))
-		return true;
-	if (!gateway_blocks_subscriptions(t, gateway)) {
-		fault_reply(t, 403,
-			"API %s is not known to run a gateway image that can block a single subscription: roll out a current image, or ask a global publisher to block it",
-			gateway);
-		return false;
-	}
-	s->keeps_credentials = true;
+	if (subscription_has_credentials(s))
+		s->keeps_credentials = true;
 	return true;
 }
 

@@ -155,15 +155,6 @@ function deprecationView(api, again) {
 
 // ---- the section ----
 
-const imageWarning = ({ imageWarnings }) =>
-	imageWarnings?.length > 0 &&
-	el(
-		'p',
-		{},
-		el('strong', {}, 'The gateway runs an older image.'),
-		` ${imageWarnings.join(' ')} Ask the API's team to build the image again.`,
-	);
-
 const stopsCalls = ({ targetState }) => ['BLOCKED', 'RETIRED'].includes(targetState);
 
 // Returns {state, stop}. stop has the changes after which calls are refused, and is null if none is possible.
@@ -191,7 +182,6 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 				[
 					el('h2', {}, `${verb} ${apiText(api)}?`),
 					el('p', {}, meaning),
-					imageWarning(api),
 					deprecation?.fields,
 					affected,
 				],
@@ -219,7 +209,6 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 		stop: steps.some(stopsCalls) ? steps.filter(stopsCalls).map(stopView) : null,
 		state: [
 			el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`),
-			imageWarning(api),
 			details,
 			el(
 				'div',

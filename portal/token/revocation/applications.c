@@ -9,7 +9,6 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
-#include "portal/token/access.h"
 #include "portal/token/coverage.h"
 #include "portal/token/revocation/draft.h"
 #include "portal/token/revocation/family.h"
@@ -17,18 +16,6 @@
 #define LAST_NUMBER "999999999999" /* the highest that live_number_parse accepts */
 
 /* ---- revocations ---- */
-
-/* Version 1 has no ranges, so each family needs its own line. */
-static void add_mark_v1(struct draft *d, struct arena *a, const struct mark *m)
-{
-	struct family f = family_of(m->id);
-
-	str_addf(&d->text, "%s\n", m->id);
-	for (int64_t i = 1; i < m->value && !d->text.overflow; i++) {
-		f.number++;
-		str_addf(&d->text, "%s.*\n", family_text(a, f));
-	}
-}
 
 /* Returns the first number from f.number on that no range revokes. Ranges are never adjacent. */
 static int64_t next_valid_number(const struct marks *marks, struct family f)
@@ -43,7 +30,7 @@ static int64_t next_valid_number(const struct marks *marks, struct family f)
 }
 
 /* Adds the client's line, if it has any marks. */
-static void add_client_v2(
+static void add_client(
 	struct draft *d, struct arena *a, const struct marks *marks, const char *client)
 {
 	struct family keys = family_of(arena_printf(a, "%s-k", client));
@@ -72,17 +59,12 @@ static void add_client_v2(
 
 void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks)
 {
-	if (d->version == LIVE_V1) {
-		vec_foreach (const struct mark *, m, &marks->list)
-			add_mark_v1(d, a, m);
-		return;
-	}
 	for (enum key_type type = 0; type < KEY_TYPES; type++) {
 		const char *client =
 			client_id(a, marks->name + strlen(PORTAL_REVOKED_PREFIX), type);
 
 		if (client)
-			add_client_v2(d, a, marks, client);
+			add_client(d, a, marks, client);
 	}
 }
 
@@ -99,36 +81,15 @@ void draft_add_deletion(struct draft *d, struct arena *a, const char *applicatio
 
 /* ---- suspensions ---- */
 
-/* Adds the lines of a suspended application. In version 1, "suspended" is only a reason, so its
- * keys are also listed as revoked. */
+/* Adds the line of a suspended application. */
 static void add_suspended(void *arg, const struct application *app)
 {
 	struct draft *d = arg;
 	struct arena *a = d->t->arena;
 	const char *client = client_id(a, app->id, KEY_PRODUCTION);
-	const size_t start = d->text.len;
 
-	if (!client)
-		return;
-	/* With an empty API, title and version, the hash identifies the whole application. */
-	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
-	if (d->version != LIVE_V1)
-		return;
-	for (enum key_type type = 0; type < KEY_TYPES; type++) {
-		if (app->keys[type].exists)
-			str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
-		/* After a revocation, tokens begin with a new key id instead of the client id. */
-		if (app->keys[type].revoked_before_s > 0)
-			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
-	}
-	vec_foreach (const struct long_key *, k, &app->long_keys) {
-		/* "<prefix>.<random>" becomes the wildcard "<prefix>.*". */
-		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
-
-		/* Several API keys can share one wildcard, so add it only once. */
-		if (!strstr(d->text.ptr + start, line))
-			str_add(&d->text, line);
-	}
+	if (client)
+		str_addf(&d->text, "%s suspended\n", live_application_hash(a, client));
 }
 
 void draft_add_suspensions(struct draft *d)
@@ -141,14 +102,10 @@ void draft_add_suspensions(struct draft *d)
 /* ---- subscriptions ---- */
 
 /* Returns the first word of a line about a subscription. */
-static const char *subscription_word(const struct draft *d, struct arena *a,
-	enum live_subscription_line kind, const char *client, const struct entry *e)
+static const char *subscription_word(struct arena *a, enum live_subscription_line kind,
+	const char *client, const struct entry *e)
 {
-	if (d->version == LIVE_V2)
-		return live_subscription_hash(a, kind, client, e->gateway, document_key(a, e));
-	if (kind == LIVE_BINDING)
-		return revoked_binding_hash(a, client, e->gateway, e->title, e->version);
-	return revoked_hash(a, client, e->gateway, e->title, e->version);
+	return live_subscription_hash(a, kind, client, e->gateway, document_key(a, e));
 }
 
 /* Existing tokens may name a former plan. */
@@ -160,8 +117,8 @@ static void add_plan(struct draft *d, struct arena *a, const struct application 
 
 	if (client && e && e->gateway && name_is_title(s->policy) &&
 		subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_PLAN, client, e),
-			s->policy);
+		str_addf(
+			&d->text, "%s %s\n", subscription_word(a, LIVE_PLAN, client, e), s->policy);
 }
 
 /* Tokens that were issued for an import before it joined its API lack the claim "gateway". A
@@ -173,7 +130,7 @@ static void add_binding(struct draft *d, struct arena *a, const struct applicati
 	const char *client = client_id(a, app->id, KEY_PRODUCTION);
 
 	if (client && e && e->gateway && subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BINDING, client, e),
+		str_addf(&d->text, "%s %s\n", subscription_word(a, LIVE_BINDING, client, e),
 			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
 }
 
@@ -185,10 +142,10 @@ static void add_block(struct draft *d, struct arena *a, const struct application
 {
 	const char *client = client_id(a, app->id, KEY_PRODUCTION);
 
-	if (d->version != LIVE_V2 || !client || !e || !e->gateway || vec_has_str(blocked, e->id))
+	if (!client || !e || !e->gateway || vec_has_str(blocked, e->id))
 		return;
 	vec_add(a, blocked, arena_dup(a, e->id));
-	str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BLOCK, client, e), credentials);
+	str_addf(&d->text, "%s %s\n", subscription_word(a, LIVE_BLOCK, client, e), credentials);
 }
 
 /* Returns the ids (const char *) of the entries at which unexpired keys were spared. */

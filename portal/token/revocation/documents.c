@@ -10,11 +10,7 @@
 #include "portal/token/revocation/draft.h"
 #include "portal/token/revocation/live.h"
 
-enum {
-	STAGE_VERSION_ALIASES = 6, /* the first gateway images that read a revoked_alias */
-};
-
-/* Returns whether all documents of the API are blocked, which is all that version 1 can express. */
+/* Returns whether all documents of the API are blocked. */
 static bool api_is_blocked(const struct vec *documents, const struct entry *e)
 {
 	if (e->is_removed || !lifecycle_blocks_calls(e->state))
@@ -24,38 +20,6 @@ static bool api_is_blocked(const struct vec *documents, const struct entry *e)
 			!lifecycle_blocks_calls(other->state))
 			return false;
 	return true;
-}
-
-static bool image_reads_aliases(const struct json *image)
-{
-	return json_get_int(image, "stageVersion", 1) >= STAGE_VERSION_ALIASES;
-}
-
-/* Returns whether all pods of an API read aliases. Until it is ready, they may have an earlier
- * image. */
-static bool pods_read_aliases(const struct json *status)
-{
-	if (!image_reads_aliases(json_get(status, "image")))
-		return false;
-	json_foreach (condition, json_get(status, "conditions"))
-		if (str_eq(json_get_str(condition, "type"), "Ready") &&
-			str_eq(json_get_str(condition, "status"), "True"))
-			return true;
-	return false;
-}
-
-/* Anybody can read the list, so it avoids the names of APIs that visitors do not see. A gateway
- * that needs the name gets it, because it would otherwise serve a blocked API. If the image is
- * unknown, only an API that is restricted to groups gets an alias. */
-static bool api_needs_alias(const struct portal *p, const struct entry *e)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct ref api = gateway_ref(a, KIND_API, e->gateway);
-	const struct json *status = json_get(indexer_get(p->apis, a, api.ns, api.name), "status");
-
-	if (!json_get(status, "image"))
-		return e->visibility == VISIBLE_TO_ROLES;
-	return e->visibility != VISIBLE_TO_ALL && pods_read_aliases(status);
 }
 
 const char *document_key(struct arena *a, const struct entry *e)
@@ -120,8 +84,7 @@ void draft_add_apis(struct draft *d)
 	struct str *s = &d->text;
 	const struct vec *documents = catalog_documents(p->catalog);
 
-	if (d->version == LIVE_V2)
-		documents_add(s, documents);
+	documents_add(s, documents);
 	vec_foreach (const struct entry *, e, documents) {
 		const bool is_blocked = api_is_blocked(documents, e);
 		const bool is_deprecated =
@@ -129,7 +92,9 @@ void draft_add_apis(struct draft *d)
 		const char *name = e->gateway;
 		const char *path = e->context;
 
-		if ((is_blocked || is_deprecated) && api_needs_alias(p, e)) {
+		/* Anybody can read the list, so it omits the names of APIs that visitors do not
+		 * see. */
+		if ((is_blocked || is_deprecated) && e->visibility != VISIBLE_TO_ALL) {
 			name = arena_dup(s->arena, revoked_alias(e->gateway, "").text);
 			path = arena_dup(s->arena, revoked_alias(e->gateway, e->context).text);
 		}
@@ -149,9 +114,7 @@ static bool api_block(void *arg, const char *text, size_t n)
 	const struct json *api = json_parse(a, text, n, &impossible);
 	const char *name = arena_printf(a, "%s/%s", ref_of(api).ns, ref_of(api).name);
 
-	if (d->version == LIVE_V2 || pods_read_aliases(json_get(api, "status")))
-		name = arena_dup(a, revoked_alias(name, "").text);
-	str_addf(&d->text, "api:%s blocked\n", name);
+	str_addf(&d->text, "api:%s blocked\n", revoked_alias(name, "").text);
 	return true;
 }
 

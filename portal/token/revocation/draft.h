@@ -5,7 +5,6 @@
 
 #include "lib/base/map.h"
 #include "lib/base/str.h"
-#include "portal/token/revocation/version.h"
 
 struct application;
 struct entry;
@@ -14,7 +13,6 @@ struct txn;
 
 struct draft {
 	struct txn *t;
-	enum live_version version;
 	struct str text;
 	struct map joined; /* the entries with a joined import, by the import's id */
 };
@@ -25,7 +23,7 @@ struct draft {
  * still be running. */
 void draft_add_apis(struct draft *d);
 
-/* Returns the key by which version 2 refers to a document that has a gateway. */
+/* Returns the key by which the list refers to a document that has a gateway. */
 const char *document_key(struct arena *a, const struct entry *e);
 
 /* Adds lines that block every API. */
@@ -36,7 +34,7 @@ void draft_block_all(struct draft *d);
 /* Adds an application's revoked tokens and keys. */
 void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks);
 
-/* Revokes every token and key of a deleted application. Only version 2 can express this. */
+/* Revokes every token and key of a deleted application. */
 void draft_add_deletion(struct draft *d, struct arena *a, const char *application);
 
 /* Adds an application's changed plans, its bindings, and its refusals at single documents. */

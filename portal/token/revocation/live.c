@@ -19,21 +19,11 @@
 #define CROWDED_RATIO 0.8 /* the alert ApimStoreNearlyFull has the same threshold */
 
 enum {
-	STAGE_VERSION_LIVE_V2 = 7, /* the first gateway images that read version 2 */
-	REFRESH_S = 60,		   /* a list is rebuilt this often, to drop expired marks */
-	POLLED_S = 300,		   /* a list counts as needed for this long after a poll */
-	SHARE_BYTES = 64 * 1024,   /* one owner's fair share of a list */
+	REFRESH_S = 60,		 /* a list is rebuilt this often, to drop expired marks */
+	SHARE_BYTES = 64 * 1024, /* one owner's fair share of a list */
 	/* Room is also scarce if there are this many more ConfigMaps of marks than applications,
 	 * because those of deleted applications take memory. */
 	CROWDED_DELETED = 20000,
-};
-
-static const struct {
-	size_t full_bytes; /* the size that counts as 100 % */
-	size_t max_bytes;  /* the longest list that gateways accept */
-} limits[LIVE_VERSIONS] = {
-	[LIVE_V1] = { LIVE_V1_MAX_BYTES, LIVE_V1_MAX_BYTES },
-	[LIVE_V2] = { LIVE_FULL_BYTES, LIVE_MAX_BYTES },
 };
 
 /* All zero, so that replicas agree on the ETag. */
@@ -50,7 +40,7 @@ struct chunk {
 	bool is_gone;	     /* that application did not exist */
 };
 
-struct list {
+struct live_list {
 	struct arena *arena;
 	const char *text; /* what gateways get */
 	const char *etag;
@@ -63,30 +53,24 @@ struct list {
 	int64_t made_s;
 };
 
-struct live_cache {
-	struct list lists[LIVE_VERSIONS];
-	int64_t v1_polled_s;
-};
-
 struct builder {
 	struct draft draft;
-	struct list *list;
-	struct list previous;
+	struct live_list *list;
+	struct live_list previous;
 };
 
-static void cache_free(void *arg)
+static void list_free(void *arg)
 {
-	struct live_cache *c = arg;
+	const struct live_list *l = arg;
 
-	for (enum live_version v = 0; v < LIVE_VERSIONS; v++)
-		arena_free(c->lists[v].arena);
+	arena_free(l->arena);
 }
 
-static struct live_cache *cache_of(struct portal *p)
+static struct live_list *list_of(struct portal *p)
 {
 	if (!p->live) {
 		p->live = arena_alloc(p->arena, sizeof(*p->live));
-		arena_defer(p->arena, cache_free, p->live);
+		arena_defer(p->arena, list_free, p->live);
 	}
 	return p->live;
 }
@@ -117,7 +101,7 @@ static void chunk_of_marks(
 
 	marks_decode(a, object, MARK_REVOKED, &marks);
 	marks_drop_expired(&marks, d->t->now_s);
-	if (marks.deleted_s > 0 && d->version == LIVE_V2)
+	if (marks.deleted_s > 0)
 		ret->deleted = marks.name + strlen(PORTAL_REVOKED_PREFIX);
 	ret->is_gone = application_is_gone(d, a, ret->deleted);
 	if (ret->is_gone)
@@ -142,7 +126,7 @@ static void chunk_of_plans(
 			chunk_limit_expiry(ret, k->expires_s);
 }
 
-static void share_add(struct list *l, const struct chunk *c)
+static void share_add(struct live_list *l, const struct chunk *c)
 {
 	size_t *bytes = map_get(&l->shares, span_of(c->owner));
 
@@ -228,7 +212,7 @@ static const char *etag_make(struct arena *a, const char *text)
 		sum[0] += hash[0];
 		sum[1] += hash[1];
 	}
-	return arena_printf(a, "\"" REVOKED_ETAG_BINDINGS "%s\"", hex(a, sum, sizeof(sum)));
+	return arena_printf(a, "\"%s\"", hex(a, sum, sizeof(sum)));
 }
 
 static void lines_add(struct builder *b, const struct vec *shared)
@@ -236,8 +220,7 @@ static void lines_add(struct builder *b, const struct vec *shared)
 	struct draft *d = &b->draft;
 	const struct portal *p = d->t->portal;
 
-	if (d->version == LIVE_V2)
-		str_add(&d->text, LIVE_BINDINGS_KNOWN "\n");
+	str_add(&d->text, LIVE_BINDINGS_KNOWN "\n");
 	vec_foreach (const struct mark *, m, shared)
 		if (!expiry_has_passed_everywhere(m->expires_s, d->t->now_s))
 			str_addf(&d->text, "%s\n", m->id);
@@ -257,14 +240,13 @@ static uint64_t changes_of(const struct portal *p)
 	       indexer_changes(p->apis);
 }
 
-static void list_rebuild(
-	struct txn *t, struct list *l, enum live_version version, const struct vec *shared)
+static void list_rebuild(struct txn *t, struct live_list *l, const struct vec *shared)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct builder b = { .draft = { .t = t, .version = version }, .list = l, .previous = *l };
+	struct builder b = { .draft = { .t = t }, .list = l, .previous = *l };
 	struct str *text = &b.draft.text;
 
-	*l = (struct list){ .arena = arena_new(),
+	*l = (struct live_list){ .arena = arena_new(),
 		.changes = changes_of(t->portal),
 		.catalog_revision = catalog_revision(t->portal->catalog),
 		.made_s = t->now_s };
@@ -272,14 +254,14 @@ static void list_rebuild(
 	if (l->catalog_revision != b.previous.catalog_revision)
 		b.previous.plans = (struct map){ .n = 0 };
 	/* Go on beyond the limit, to measure by how much it is exceeded, and by whom. */
-	str_init(text, scratch, 2 * limits[version].max_bytes);
+	str_init(text, scratch, 2 * (size_t)LIVE_MAX_BYTES);
 	str_reserve(text, b.previous.lines.n);
 	lines_add(&b, shared);
 	arena_free(b.previous.arena);
 	l->text = arena_dupn(l->arena, text->ptr, text->len);
 	l->lines = (struct span){ l->text, text->len };
-	if (text->overflow || text->len > limits[version].max_bytes) {
-		str_init(text, l->arena, limits[version].max_bytes);
+	if (text->overflow || text->len > LIVE_MAX_BYTES) {
+		str_init(text, l->arena, LIVE_MAX_BYTES);
 		draft_block_all(&b.draft);
 		l->text = text->ptr;
 	}
@@ -287,9 +269,9 @@ static void list_rebuild(
 }
 
 /* Returns the current list, or NULL if the handler must return (see txn.h). */
-static const struct list *list_get(struct txn *t, enum live_version version)
+static const struct live_list *list_get(struct txn *t)
 {
-	struct list *l = &cache_of(t->portal)->lists[version];
+	struct live_list *l = list_of(t->portal);
 	const struct vec *shared;
 
 	if (l->text && l->changes == changes_of(t->portal) &&
@@ -299,16 +281,16 @@ static const struct list *list_get(struct txn *t, enum live_version version)
 	shared = marks_shared(t, MARK_REVOKED);
 	if (!shared)
 		return NULL;
-	list_rebuild(t, l, version, shared);
+	list_rebuild(t, l, shared);
 	return l;
 }
 
 /* ---- routes ---- */
 
-static void list_reply(struct txn *t, enum live_version version)
+void endpoint_live(struct txn *t)
 {
 	const char *if_none_match = web_header(t->request, "if-none-match");
-	const struct list *l = list_get(t, version);
+	const struct live_list *l = list_get(t);
 
 	if (!l)
 		return;
@@ -321,77 +303,35 @@ static void list_reply(struct txn *t, enum live_version version)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-cache");
 }
 
-void endpoint_live(struct txn *t)
-{
-	cache_of(t->portal)->v1_polled_s = t->now_s;
-	list_reply(t, LIVE_V1);
-}
-
-void endpoint_live_v2(struct txn *t)
-{
-	list_reply(t, LIVE_V2);
-}
-
 /* ---- room ---- */
-
-bool live_image_reads_v1(const struct json *image)
-{
-	return image && json_get_int(image, "stageVersion", 1) < STAGE_VERSION_LIVE_V2;
-}
-
-static bool v1_image_find(void *arg, const char *text, size_t n)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct err impossible; /* the cache contains only valid JSON */
-	const struct json *image =
-		json_get(json_get(json_parse(a, text, n, &impossible), "status"), "image");
-	bool *is_found = arg;
-
-	*is_found = live_image_reads_v1(image);
-	return !*is_found;
-}
 
 void live_measure(struct txn *t)
 {
-	struct live_cache *c = cache_of(t->portal);
-	bool needs_v1 = t->now_s < c->v1_polled_s + POLLED_S;
-
-	if (!needs_v1)
-		indexer_each(t->portal->apis, NULL, v1_image_find, &needs_v1);
-	if (!needs_v1) {
-		arena_free(c->lists[LIVE_V1].arena);
-		c->lists[LIVE_V1] = (struct list){ .text = NULL };
-	}
-	if (list_get(t, LIVE_V2) && (!needs_v1 || list_get(t, LIVE_V1)))
+	if (list_get(t))
 		t->response.status = 204;
 }
 
-double live_used_ratio(const struct portal *p, enum live_version version)
+double live_used_ratio(const struct portal *p)
 {
-	return p->live ? (double)p->live->lists[version].lines.n /
-				 (double)limits[version].full_bytes
-		       : 0;
+	return p->live ? (double)p->live->lines.n / LIVE_FULL_BYTES : 0;
 }
 
 bool live_share_is_exceeded(const struct portal *p, const char *owner)
 {
-	for (enum live_version v = 0; p->live && v < LIVE_VERSIONS; v++) {
-		const struct list *l = &p->live->lists[v];
-		const size_t *bytes = map_get(&l->shares, span_of(owner));
-		const bool is_crowded =
-			live_used_ratio(p, v) >= CROWDED_RATIO ||
-			l->marks.n >= indexer_count(p->applications) + CROWDED_DELETED;
+	if (!p->live)
+		return false;
+	const size_t *bytes = map_get(&p->live->shares, span_of(owner));
+	const bool is_crowded =
+		live_used_ratio(p) >= CROWDED_RATIO ||
+		p->live->marks.n >= indexer_count(p->applications) + CROWDED_DELETED;
 
-		if (is_crowded && bytes && *bytes > SHARE_BYTES)
-			return true;
-	}
-	return false;
+	return is_crowded && bytes && *bytes > SHARE_BYTES;
 }
 
 bool live_has_room(struct txn *t, const char *user)
 {
 	return !live_share_is_exceeded(t->portal, marks_owner(t->arena, user)) &&
-	       live_used_ratio(t->portal, LIVE_V2) < 1;
+	       live_used_ratio(t->portal) < 1;
 }
 
 bool live_require_room(struct txn *t, const char *user)

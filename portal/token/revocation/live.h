@@ -1,5 +1,5 @@
-/* The live lists, with revocations, the states of APIs and changed plans. Every gateway polls one
- * of them every two seconds.
+/* The live list, with revocations, the states of APIs and changed plans. Every gateway polls it
+ * every two seconds.
  *
  * A list is never cut off. If it does not fit, it is replaced by one that blocks every API. To keep
  * that from happening, the portal refuses new things first (ADR 161).
@@ -10,11 +10,9 @@
 #include <stdbool.h>
 
 #include "lib/base/attr.h"
-#include "portal/token/revocation/version.h"
 
 struct arena;
 struct entry;
-struct json;
 struct portal;
 struct txn;
 
@@ -22,20 +20,16 @@ struct txn;
  * that no gateway polls. */
 void live_measure(struct txn *t);
 
-/* Returns the share of a list's room that is used, which exceeds 1 if the list is full. For
- * version 1, it is 0 while no gateway needs that list. */
-double live_used_ratio(const struct portal *p, enum live_version version);
+/* Returns the share of a list's room that is used, which exceeds 1 if the list is full. */
+double live_used_ratio(const struct portal *p);
 
 /* Returns whether room is scarce, and an owner (see marks_owner) has more than a fair share. */
 bool live_share_is_exceeded(const struct portal *p, const char *owner);
 
-/* Returns whether an API's status.image, which may be NULL, reads only version 1. */
-bool live_image_reads_v1(const struct json *image);
-
 /* Returns whether live_require_room would succeed. */
 bool live_has_room(struct txn *t, const char *user);
 
-/* Checks that the user may add something that can lengthen the lists. Otherwise sets an error
+/* Checks that the user may add something that can lengthen the list. Otherwise sets an error
  * response and returns false. Never call this for a request that takes access away. */
 bool live_require_room(struct txn *t, const char *user) MUST_CHECK;
 

@@ -59,25 +59,13 @@ def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world,
 
 
 @pytest.mark.story
-def a_key_without_a_gateway_needs_a_binding_once_the_portal_is_upgraded(world, _):
+def a_key_without_a_gateway_needs_a_binding(world, _):
     port = free_port()
     key = world.tokens.sign(
         CLAIMS
         | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]}
     )
-    with running(Portal(port)) as portal:
-        portal.etag_prefix = ""
+    with running(Portal(port)):
         gateway = started(world, port, **portal_variables(world))
-
-        def status():
-            return get(gateway, "/users/key", headers={"x-pet-key": key})[0]
-
-        assert gateway.in_each_worker(lambda: status() == 200)
-        portal.etag_prefix = Portal.etag_prefix
-        gateway.wait_in_each_worker("the refusal", lambda: status() == 403)
-        portal.lines, portal.etag_prefix = ["portal:bindings known", "other"], "replaced-"
-        gateway.wait_in_each_worker(
-            "the list with a replaced ETag", lambda: get(gateway, PATH, a_token(world, "other"))[0] == 401
-        )
-        assert gateway.in_each_worker(lambda: status() == 403)
+        assert gateway.in_each_worker(lambda: get(gateway, "/users/key", headers={"x-pet-key": key})[0] == 403)
     return gateway

@@ -149,7 +149,7 @@ def hashed(text):
 
 
 @pytest.mark.story
-def the_first_version_of_the_list_is_used_only_until_the_portal_has_the_second(world, _):
+def a_clients_line_revokes_the_keys_below_a_number_except_those_that_it_lists(world, _):
     port = free_port()
     keys = [a_token(world, f"{CLIENT}-{n}k.random") for n in (1, 2, 3, 4)]
 
@@ -157,18 +157,10 @@ def the_first_version_of_the_list_is_used_only_until_the_portal_has_the_second(w
         return [refused(gateway, key) for key in keys]
 
     with running(Portal(port, f"{CLIENT}-1k.*")) as portal:
-        portal.has_v2 = False
         gateway = started(world, port, GATEWAY_WORKERS="1")
         assert refusals() == [True, False, False, False]
-        wait("a 304", lambda: ("/gateway/live", 304) in [request[1:] for request in portal.requests])
-        assert "status 404" not in gateway.err_path.read_text()
-        portal.has_v2 = True
-        wait("version 2", lambda: ("/gateway/live/v2", 200) in [request[1:] for request in portal.requests])
         portal.lines = [f"client:{hashed(CLIENT)} 0 4 +{hashed(CLIENT + '-2k')}"]
         wait("the client's line", lambda: refusals() == [True, False, True, False])
-        portal.has_v2, portal.lines = False, []
-        wait("a request to an old replica", lambda: "status 404" in gateway.err_path.read_text())
-        assert refusals() == [True, False, True, False]
     return gateway
 
 

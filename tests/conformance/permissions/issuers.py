@@ -46,16 +46,17 @@ def claims_of(person, issuer, versions, own_gateway=GATEWAY):
     return claims | {"iss": issuer, "subscribedAPIs": apis}
 
 
-def joined_line(version):
-    """Returns the line of the portal's live list for the subscription of "joined"."""
-    digest = openssl(
-        "mac",
-        "-macopt",
-        f"hexkey:{JOINED_KEY.hex()}",
-        "SIPHASH",
-        data=f"joined {GATEWAY}\0{TITLE}\0{version}\0".encode(),
-    )
-    return f"hash:{digest[:24].decode().lower()} all"
+def siphash(key, text):
+    return bytes.fromhex(openssl("mac", "-macopt", f"hexkey:{key.hex()}", "SIPHASH", data=text.encode()).decode())
+
+
+def joined_lines(base_paths):
+    """Returns the lines of the portal's live list that bind the subscription of "joined" to these documents."""
+    document_key = "0" * 16
+    binding = siphash(JOINED_KEY, f"joined {GATEWAY}\0{document_key}\0\0").hex()[:24]
+    api_key = siphash(bytes(16), GATEWAY)
+    aliases = [siphash(api_key, path)[::-1].hex()[::-1][:24] for path in base_paths]
+    return [f"hash:{binding} all", *(f"document:~{alias} {document_key} served" for alias in aliases)]
 
 
 def portal_keys(tokens):

@@ -266,7 +266,7 @@ def table_check(world, protocol, select, select_shared):
     blocked_calls = [call for call in calls if call[0].guard == "none" and is_faultless(call[1])]
     twin_calls = [call for call in calls if twin_statuses(*call[:2]) == (200,)]  # the block must not affect the twin
     probe = Operation("plain", "none", (("portal",),)), [Credential(COMMON_KINDS[1], "ann")]
-    live = [*issuers.LIVE_REVOCATIONS, *map(issuers.joined_line, MODES)]
+    live = [*issuers.LIVE_REVOCATIONS, *issuers.joined_lines(f"/{mode}" for mode in MODES)]
     headers_of = functools.cache(lambda credential: issuers.credential_headers(world.tokens, credential, MODES))
     servers = issuers.KeyManager(MODES), issuers.KeyManager(MODES, is_twin=True), Portal(free_port(), *live), Service()
     with running(*servers) as (key_manager, twin_key_manager, portal, service):

@@ -20,12 +20,10 @@ def tls_server(certificate, key):
 
 
 class Portal(http.server.ThreadingHTTPServer):
-    """GET /gateway/live as the portal serves it, after the broken responses that it has to give first."""
+    """GET /gateway/live/v2 as the portal serves it, after the broken responses that it has to give first."""
 
     daemon_threads = True
     allow_reuse_address = True
-    etag_prefix = "bindings-"
-    has_v2 = True
 
     def __init__(self, port, *lines, certificate=None, key=None):
         self.lines, self.broken, self.open, self.requests = lines, [], set(), []
@@ -60,12 +58,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.open.add(self.connection)
 
     def do_GET(self):  # pylint: disable=invalid-name
-        if self.path.endswith("/v2") and not self.server.has_v2:
-            self.server.requests.append((self.client_address[1], self.path, 404))
-            self.wfile.write(head("404 Not Found", "Content-Length: 0"))
-            return
         text = "".join(f"{line}\n" for line in self.server.lines).encode()
-        etag = f'"{self.server.etag_prefix}{hashlib.sha256(text).hexdigest()[:32]}"'
+        etag = f'"{hashlib.sha256(text).hexdigest()[:32]}"'
         known = self.headers.get("If-None-Match") == etag
         self.server.requests.append((self.client_address[1], self.path, 304 if known else 200))
         if self.server.broken:

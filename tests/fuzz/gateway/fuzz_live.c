@@ -33,8 +33,8 @@ static void list_check(struct arena *a, const char *word, struct span data)
 	(void)revoked_deprecation(r, "");
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
 		(void)revoked_judge(r, a, ids[i]);
-		(void)revoked_plan(r, a, ids[i], d.key.text, "");
-		(void)revoked_is_bound(r, a, ids[i], d.key.text, "");
+		(void)revoked_plan(r, a, ids[i], d.key.text);
+		(void)revoked_is_bound(r, a, ids[i], d.key.text);
 		(void)revoked_subscription_block(r, a, ids[i], d.key.text);
 	}
 	free(text);

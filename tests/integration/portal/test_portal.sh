@@ -92,8 +92,8 @@ test_nginx_serves_both_ports_by_tls() {
 		eventually curl -sf --max-time 5 --cacert "$TMP/ca.crt" "https://localhost:$port/openapi.json"
 	done
 	# The list for gateways comes from nginx for a second, and is not sent to those that have it.
-	curl -sfi --cacert "$TMP/ca.crt" "https://localhost:$first/gateway/live" >"$TMP/live"
-	same 304 "$(curl -s -o /dev/null -w '%{http_code}' --cacert "$TMP/ca.crt" -H "If-None-Match: $(sed -n 's/^etag: \([^\r]*\)\r*$/\1/ip' "$TMP/live")" "https://localhost:$first/gateway/live")"
+	curl -sfi --cacert "$TMP/ca.crt" "https://localhost:$first/gateway/live/v2" >"$TMP/live"
+	same 304 "$(curl -s -o /dev/null -w '%{http_code}' --cacert "$TMP/ca.crt" -H "If-None-Match: $(sed -n 's/^etag: \([^\r]*\)\r*$/\1/ip' "$TMP/live")" "https://localhost:$first/gateway/live/v2")"
 	# A certificate of the user's own is served without a restart.
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=own.example -days 2 -keyout "$TMP/own.key" -out "$TMP/own.crt" 2>/dev/null
 	k create secret tls wso2apim-tls -n wso2 --cert="$TMP/own.crt" --key="$TMP/own.key" --dry-run=client -o yaml | k replace -f -

@@ -74,21 +74,22 @@ round_without_a_write() {
 }
 test_token_writes_nothing_to_the_api_server() { eventually round_without_a_write; }
 
-is_live() { curl -s "$1/gateway/live" | grep >/dev/null -xF "$2"; }
+# revoked_tokens PORTAL: prints the hashes of the single tokens that the live list revokes.
+revoked_tokens() { curl -s "$1/gateway/live/v2" | grep '^client:' | grep -oE ' -[0-9a-f]{16}' | sort; }
+lists_tokens() { [[ $(revoked_tokens "$1" | wc -l) == "$2" ]]; } # PORTAL NUMBER
 test_revocation_reaches_the_other_replica_and_outlives_both() {
-	local t jti portal probe portal_pid
-	t=$(token "$one") jti=$(payload "$t" | jq -r .jti)
-	fails is_live "$two" "$jti"
+	local t before portal probe portal_pid
+	t=$(token "$one") before=$(revoked_tokens "$one" | wc -l)
 	same 200 "$(curl -s -o "$TMP/body" -w '%{http_code}' -u "$client:$client_secret" -d "token=$t" "$one/revoke")"
-	eventually is_live "$two" "$jti"
+	eventually lists_tokens "$two" $((before + 1))
 	start_portal three # knows nothing but what is stored
-	is_live "$portal" "$jti"
+	same "$(revoked_tokens "$two")" "$(revoked_tokens "$portal")"
 	kill "$portal_pid"
 }
 
 test_simultaneous_revocations_at_two_replicas_all_take_effect() {
-	local calls=() kept t i=0 replica
-	kept=$(token "$one")
+	local calls=() kept before t i=0 replica
+	kept=$(token "$one") before=$(revoked_tokens "$one" | wc -l)
 	curl -s -u "$client:$client_secret" -d grant_type=client_credentials "$one/oauth2/token?n=[1-100]" | jq -r .access_token >"$TMP/tokens"
 	for t in $(<"$TMP/tokens"); do
 		replica=$one
@@ -96,12 +97,10 @@ test_simultaneous_revocations_at_two_replicas_all_take_effect() {
 		calls+=(--next -s -o /dev/null -w '%{http_code}\n' -u "$client:$client_secret" -d "token=$t" "$replica/revoke")
 	done
 	same 200 "$(curl --no-progress-meter --parallel --parallel-immediate --parallel-max 100 "${calls[@]:1}" | sort -u)"
-	jq -rR 'split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson | .jti' "$TMP/tokens" >"$TMP/revoked"
-	lists_all() { [[ $(curl -s "$1/gateway/live" | grep -cxFf "$TMP/revoked") == 100 ]]; }
-	eventually lists_all "$one"
-	eventually lists_all "$two"
+	eventually lists_tokens "$one" $((before + 100))
+	eventually lists_tokens "$two" $((before + 100))
 	same true "$(curl -s -u "$client:$client_secret" -d "token=$kept" "$two/oauth2/introspect" | jq .active)"
-	has_gauge() { curl -s "$one_probe/metrics" | grep -F 'apim_store_used_ratio{store="legacy-live-list"} 0.001'; }
+	has_gauge() { curl -s "$one_probe/metrics" | grep -F 'apim_store_used_ratio{store="live-list"} 0.'; }
 	eventually has_gauge
 }
 

@@ -2,7 +2,6 @@
  *
  * tests/released/<version>/portal.json has the objects, the totals of usage, and requests with
  * their responses. A response may have gained members. */
-#include <fnmatch.h>
 #include <glob.h>
 
 #include "gateway/core/auth/revoked.h"
@@ -27,6 +26,7 @@
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/stored.h"
 
 struct replay {
@@ -168,17 +168,27 @@ static bool json_includes(const struct json *whole, const struct json *part)
 	return i == 0 || i == json_len(whole);
 }
 
-/* The live list may have gained lines that bind subscriptions to the APIs of their imports. */
-static bool live_list_matches(struct arena *a, const char *text, const char *expected)
+static const char *live_list_get(struct replay *r)
 {
-	char *added = str_starts(text, expected) ? arena_dup(a, text + strlen(expected)) : NULL;
+	return request_send(r, json_format(r->arena, "{'method':'GET','path':%s}", LIVE_PATH)).body;
+}
 
-	if (!added)
-		return false;
-	for (const char *line; (line = strsep(&added, "\n"));)
-		if (*line && fnmatch("hash:* all", line, 0) != 0)
-			return false;
-	return true;
+/* The first version of the live list is no longer served. The present one must refuse whatever that
+ * list refused. */
+static void first_live_list_check(struct replay *r, const char *recorded)
+{
+	const char *live = live_list_get(r);
+	char *lines = arena_dup(r->arena, recorded);
+
+	for (char *line; (line = strsep(&lines, "\n")) && *line;) {
+		const bool is_revocation = !strchr(line, ' ');
+		const bool is_refusal = str_ends(line, " blocked") || str_ends(line, " suspended");
+
+		/* A wildcard stands for any id with its prefix. */
+		if ((is_revocation && !live_text_refuses(r->arena, live, line)) ||
+			(is_refusal && !strstr(live, line)))
+			fail_msg("the live list no longer has the effect of %s:\n%s", line, live);
+	}
 }
 
 /* A CSV file may have gained columns after its last one. */
@@ -204,10 +214,11 @@ static void dialog_check(struct replay *r, const struct json *dialog)
 	const char *text = response.body ? response.body : "";
 	struct err err;
 
-	if (response.status != json_get_int(dialog, "status", 0) ||
+	if (str_eq(json_get_str(dialog, "path"), "/gateway/live"))
+		first_live_list_check(r, json_str(expected));
+	else if (response.status != json_get_int(dialog, "status", 0) ||
 		!(json_str(expected)
-				? live_list_matches(a, text, json_str(expected)) ||
-					  csv_matches(text, json_str(expected))
+				? csv_matches(text, json_str(expected))
 				: json_includes(json_parse(a, text, strlen(text), &err), expected)))
 		fail_msg("%s: the response was\n%s\nand is now %d\n%s",
 			json_get_str(dialog, "name"), json_text(a, expected), response.status,
@@ -286,9 +297,8 @@ static void document_put(struct replay *r, const char *ns, const char *name, con
 static void office_check(void *arg, const struct application *app)
 {
 	struct replay *r = arg;
-	const char *live =
-		request_send(r, json_format(r->arena, "{'method':'GET','path':'/gateway/live'}"))
-			.body;
+	const char *text = live_list_get(r);
+	const struct revoked *live = revoked_read_live(r->arena, text, strlen(text), "default/payroll");
 	const char *client = client_id(r->arena, app->id, KEY_PRODUCTION);
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
@@ -296,8 +306,7 @@ static void office_check(void *arg, const struct application *app)
 
 		str_addf(&r->subscriptions, "%s %s %s\n", e->title, e->gateway, s->status);
 	}
-	assert_non_null(strstr(
-		live, revoked_binding_hash(r->arena, client, "default/payroll", "Payroll", "v1")));
+	assert_true(revoked_is_bound(live, r->arena, client, revoked_document(live, "/payroll/v1").key.text));
 }
 
 static void migration_stores_the_matches_of_a_release(void **state UNUSED)

@@ -72,39 +72,27 @@ struct revoked_alias revoked_alias(const char *api, const char *base_path)
 	return alias;
 }
 
-static const char *subscription_hash(struct arena *a, enum live_subscription_line kind,
-	const char *id, const char *api, const char *title, const char *version)
+const char *live_subscription_hash(struct arena *a, enum live_subscription_line kind,
+	const char *id, const char *api, const char *key)
 {
 	const char *prefix = kind == LIVE_BLOCK ? "block:" : "hash:";
 	/* No API's name has a blank, so no gateway can take a binding for a plan. */
 	const char *salt = kind == LIVE_BINDING ? "joined " : "";
-	const size_t n = strlen(salt) + strlen(api) + strlen(title) + strlen(version) + 3;
+	/* The hash covers the API, the key and an empty text, each with its terminator. */
+	const size_t n = strlen(salt) + strlen(api) + strlen(key) + 3;
 	char *text = arena_alloc(a, n + strlen(prefix) + (size_t)2 * SUBSCRIPTION_HASH_BYTES);
 	uint64_t sum[2];
 
-	stpcpy(stpcpy(stpcpy(stpcpy(text, salt), api) + 1, title) + 1, version);
+	stpcpy(stpcpy(stpcpy(text, salt), api) + 1, key);
 	if (!hash_by_client(span_of(id), (struct span){ text, n }, sum))
 		return NULL;
 	stpcpy(stpcpy(text, prefix), hex(a, sum, SUBSCRIPTION_HASH_BYTES));
 	return text;
 }
 
-const char *live_subscription_hash(struct arena *a, enum live_subscription_line kind,
-	const char *id, const char *api, const char *key)
+const char *live_application_hash(struct arena *a, const char *id)
 {
-	return subscription_hash(a, kind, id, api, key, "");
-}
-
-const char *revoked_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version)
-{
-	return subscription_hash(a, LIVE_PLAN, id, api, title, version);
-}
-
-const char *revoked_binding_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version)
-{
-	return subscription_hash(a, LIVE_BINDING, id, api, title, version);
+	return live_subscription_hash(a, LIVE_PLAN, id, "", "");
 }
 
 /* ---- words ---- */

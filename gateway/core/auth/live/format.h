@@ -1,7 +1,7 @@
 /* The format of the portal's live list, which the portal writes and gateways read (ADR 161).
  *
  * The list has one entry on each line, in any order. Readers skip blank lines, comments ("#"), and
- * unknown lines of several words. Both versions of the list can have these lines:
+ * unknown lines of several words. The list can have these lines:
  *
  *   <jti>                              a revoked token or API key
  *   <prefix>.*                         revokes every jti that begins with "<prefix>."
@@ -10,19 +10,13 @@
  *                                      Unix times; a sunset of 0 means that there is none
  *   hash:<subscription> <plan>         replaces the plan that tokens and API keys name
  *   hash:<binding> all|sandbox         those credentials for an import open the API that it joined
- *   hash:<application> suspended       refuses all its credentials. Images that read only version 1
- *                                      also need lines that revoke them
- *   portal:bindings known|unknown      whether the portal writes bindings
- *
- * Version 2 adds the following lines, and does not grow with each rotation of a key:
- *
+ *   hash:<application> suspended       refuses all its credentials
  *   client:<live_id_hash> <state>      a client with revocations; client.h describes the state
  *   document:<alias> <key> served|blocked [<name>]...
  *                                      the document at a base path. Lines about its subscriptions
  *                                      use the key. Credentials may call it by any of the names
  *   block:<subscription> all|production|keys
- *                                      those credentials are refused at this document only. Images
- *                                      of stage version 7 read "keys", the API keys, as "all"
+ *                                      those credentials are refused at this document only
  *
  * Anybody can read the list, so it has hashes in place of client ids and of documents' names.
  */
@@ -36,14 +30,12 @@
 
 struct arena;
 
-#define LIVE_V2_SUFFIX "/v2" /* follows the path of version 1 */
+/* Follows the path of PORTAL_LIVE_URL. The version is in the path, because readers would skip the
+ * unknown lines of a later format. */
+#define LIVE_V2_SUFFIX "/v2"
+
+/* The portal writes this line, because without it pods of 0.9.0 would require no bindings. */
 #define LIVE_BINDINGS_KNOWN "portal:bindings known"
-
-/* A portal without LIVE_BINDINGS_KNOWN has this text in its ETag if it writes bindings. */
-#define REVOKED_ETAG_BINDINGS "bindings-"
-
-/* The gateway adds this line to a list without that ETag. LIVE_BINDINGS_KNOWN overrides it. */
-#define REVOKED_WITHOUT_BINDINGS "portal:bindings unknown"
 
 enum {
 	LIVE_MAX_BYTES = 16 * 1024 * 1024, /* the longest body that gateways accept */
@@ -51,8 +43,6 @@ enum {
 	 * take access away. */
 	LIVE_FULL_BYTES = LIVE_MAX_BYTES / 2,
 	LIVE_HEADER_BYTES = 64 * 1024, /* room for a response's headers and chunk sizes */
-	/* Images that read only version 1 accept 4 MiB, including the headers. */
-	LIVE_V1_MAX_BYTES = 4 * 1024 * 1024 - LIVE_HEADER_BYTES,
 	LIVE_HASH_DIGITS = 16,
 };
 
@@ -88,12 +78,8 @@ enum live_subscription_line {
 const char *live_subscription_hash(struct arena *a, enum live_subscription_line kind,
 	const char *id, const char *api, const char *key);
 
-/* These do the same for the plan and the binding of a document that has no key. With three empty
- * texts, revoked_hash identifies the application. */
-const char *revoked_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version);
-const char *revoked_binding_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version);
+/* Returns the first word of a line about the whole application, or NULL in the same case. */
+const char *live_application_hash(struct arena *a, const char *id);
 
 /* Removes the first word and the blanks after it from *rest, and returns that word. */
 struct span live_next_word(struct span *rest);

@@ -2,6 +2,7 @@
 #include "lib/base/clock.h"
 #include "portal/core/identity.h"
 #include "portal/usage/total.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/identity.h"
 
 enum {
@@ -126,7 +127,7 @@ static void keys_end_when_another_document_takes_their_title_and_version(void **
 
 static struct live_document document_at(struct scene *s, const char *path)
 {
-	const char *text = ask(s, "GET", "/gateway/live" LIVE_V2_SUFFIX, NULL).text;
+	const char *text = ask(s, "GET", LIVE_PATH, NULL).text;
 
 	return revoked_document(revoked_read_live(s->a, text, strlen(text), "prod/pay"), path);
 }

@@ -23,7 +23,10 @@ static const char *status_of(struct scene *s, struct subscriber who)
 
 static bool is_bound(struct scene *s, const struct json *key, const char *gateway)
 {
-	return revoked_is_bound(live_at(s, gateway), s->a, text_of(key, "jti"), "Payroll", "v1");
+	const struct revoked *live = live_at(s, gateway);
+
+	return revoked_is_bound(
+		live, s->a, text_of(key, "jti"), revoked_document(live, "/pay").key.text);
 }
 
 /* Checks that neither a namesake, a release nor a deletion moves the import of staging's API. */
@@ -476,8 +479,8 @@ static void changed_plan_binds_no_key_to_a_namesake(void **state)
 	path = arena_printf(s->a, "/api/am/store/v1/subscriptions/%s",
 		subscription_make(s, ann.application, prod));
 	assert_int_equal(ask(s, "PUT", path, "{'throttlingPolicy':'Gold'}").status, 200);
-	assert_non_null(
-		revoked_plan(live_at(s, "prod/pay"), s->a, text_of(key, "jti"), "Payroll", "v1"));
+	assert_non_null(revoked_plan(live_at(s, "prod/pay"), s->a, text_of(key, "jti"),
+		revoked_document(live_at(s, "prod/pay"), "/pay").key.text));
 	assert_false(is_bound(s, key, "prod/pay"));
 	assert_true(is_bound(s, key, "staging/pay"));
 }

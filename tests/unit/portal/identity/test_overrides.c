@@ -82,19 +82,6 @@ static void released_loosening_that_a_recreation_had_ended_stays_ended(void **st
 	assert_string_equal(declare(s, "BLOCKED"), "BLOCKED");
 }
 
-static void write_by_an_earlier_replica_loses_no_restriction(void **state)
-{
-	struct scene *s = *state;
-	const char *id = deploy(s, "prod", "v1", "");
-
-	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
-	lifecycle(s, id, "Block");
-	annotation_replace(s, id, NULL);
-	assert_string_equal(declare(s, "DEPRECATED"), "BLOCKED");
-	lifecycle(s, id, "Re-Publish");
-	assert_false(outsider_sees(s, id));
-}
-
 static void damaged_overrides_open_nothing(void **state)
 {
 	struct scene *s = *state;
@@ -195,7 +182,6 @@ int main(void)
 		SCENE_TEST(released_restrictions_in_force_begin_to_last),
 		SCENE_TEST(released_overrides_that_had_ended_stay_ended),
 		SCENE_TEST(released_loosening_that_a_recreation_had_ended_stays_ended),
-		SCENE_TEST(write_by_an_earlier_replica_loses_no_restriction),
 		SCENE_TEST(damaged_overrides_open_nothing),
 		SCENE_TEST(every_state_survives_a_restore_and_names_its_user),
 		SCENE_TEST(retirement_does_not_reveal_a_page_that_a_publisher_has_hidden),

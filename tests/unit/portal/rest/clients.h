@@ -1,15 +1,14 @@
-/* Clients with tokens and API keys, and both live lists as gateways read them. */
+/* Clients with tokens and API keys, and the live list as gateways read it. */
 #ifndef TESTS_UNIT_PORTAL_REST_CLIENTS_H
 #define TESTS_UNIT_PORTAL_REST_CLIENTS_H
 
 #include "gateway/core/auth/revoked.h"
 #include "lib/base/hash.h"
 #include "portal/core/application.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define APPLICATIONS "/api/am/store/v1/applications"
-#define V1 "/gateway/live"
-#define V2 "/gateway/live/v2"
 
 struct client {
 	const char *application;
@@ -112,12 +111,12 @@ static inline const char *jti_of(struct scene *s, const char *token)
 	return json_get_str(payload_of(s, token), "jti");
 }
 
-static inline const struct revoked *list_of(struct scene *s, const char *path)
+static inline const struct revoked *list_of(struct scene *s)
 {
-	const struct answer list = ask(s, "GET", path, NULL);
+	const struct answer list = ask(s, "GET", LIVE_PATH, NULL);
 
 	assert_int_equal(list.status, 200);
-	assert_in_range(list.n, 0, str_eq(path, V1) ? LIVE_V1_MAX_BYTES : LIVE_MAX_BYTES);
+	assert_in_range(list.n, 0, LIVE_MAX_BYTES);
 	return revoked_read_live(s->a, list.text, list.n, "shop/orders");
 }
 
@@ -126,13 +125,9 @@ static inline bool list_refuses(struct scene *s, const struct revoked *list, con
 	return revoked_judge(list, s->a, jti) != LIVE_VALID;
 }
 
-/* Both lists must agree. */
 static inline bool is_revoked(struct scene *s, const char *token)
 {
-	const bool is_refused = list_refuses(s, list_of(s, V2), jti_of(s, token));
-
-	assert_int_equal(revoked_has(list_of(s, V1), jti_of(s, token)), is_refused);
-	return is_refused;
+	return list_refuses(s, list_of(s), jti_of(s, token));
 }
 
 static inline const struct json *record_of(struct scene *s, struct client c)

@@ -5,6 +5,7 @@
 #include "gateway/core/auth/revoked.h"
 #include "lib/base/hash.h"
 #include "portal/identity/task.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define HR_ONLY "{'audience':{'visibility':'roles','roles':['hr']},'approval':true}"
@@ -182,7 +183,7 @@ static inline const char *opens(struct scene *s, struct subscriber who)
 
 static inline const struct revoked *live_at(struct scene *s, const char *gateway)
 {
-	const char *text = ask(s, "GET", "/gateway/live", NULL).text;
+	const char *text = ask(s, "GET", LIVE_PATH, NULL).text;
 
 	return revoked_read_live(s->a, text, strlen(text), gateway);
 }
@@ -190,7 +191,7 @@ static inline const struct revoked *live_at(struct scene *s, const char *gateway
 static inline bool is_revoked(struct scene *s, const struct json *key)
 {
 	assert_non_null(key);
-	return revoked_has(live_at(s, NULL), text_of(key, "jti"));
+	return revoked_judge(live_at(s, NULL), s->a, text_of(key, "jti")) != LIVE_VALID;
 }
 
 #endif

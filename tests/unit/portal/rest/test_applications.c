@@ -1,5 +1,7 @@
 /* Applications, their keys and subscriptions. */
+#include "portal/core/application.h"
 #include "portal/project/archive.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define STORE "/api/am/store/v1"
@@ -344,10 +346,11 @@ static void api_keys_are_made_and_revoked(void **state)
 	assert_true(has_event(s, "apikey.revoked"));
 }
 
-/* What gateways are told is revoked. */
-static const char *revoked(struct scene *s)
+/* Returns whether gateways refuse the application's API key with that number. */
+static bool key_is_revoked(struct scene *s, const char *app, enum key_type type, int number)
 {
-	return ask(s, "GET", "/gateway/live", NULL).text;
+	return live_text_refuses(s->a, ask(s, "GET", LIVE_PATH, NULL).text,
+		arena_printf(s->a, "%s-%dk.random", client_id(s->a, app, type), number));
 }
 
 static void api_key_covers_all_selected_apis_or_is_refused(void **state)
@@ -376,9 +379,9 @@ static void api_key_covers_all_selected_apis_or_is_refused(void **state)
 		ask(s, "POST", generate, arena_printf(s->a, "{'apiIds':['%s']}", apis[0])).status,
 		200);
 	assert_int_equal(ask(s, "DELETE", subscriptions[1], NULL).status, 200);
-	assert_null(strstr(revoked(s), "-1k.*"));
+	assert_false(key_is_revoked(s, app, KEY_PRODUCTION, 1));
 	assert_int_equal(ask(s, "DELETE", subscriptions[0], NULL).status, 200);
-	assert_non_null(strstr(revoked(s), "-1k.*"));
+	assert_true(key_is_revoked(s, app, KEY_PRODUCTION, 1));
 }
 
 static void api_keys_end_with_their_subscription_or_application(void **state)
@@ -395,11 +398,11 @@ static void api_keys_end_with_their_subscription_or_application(void **state)
 		ask(s, "DELETE", arena_printf(s->a, STORE "/subscriptions/%s", subscription), NULL)
 			.status,
 		200);
-	assert_non_null(strstr(revoked(s), "-1k.*"));
-	assert_null(strstr(revoked(s), "-2k.*"));
+	assert_true(key_is_revoked(s, app, KEY_SANDBOX, 1));
+	assert_false(key_is_revoked(s, app, KEY_SANDBOX, 2));
 	assert_int_equal(ask(s, "POST", generate, NULL).status, 200);
 	assert_int_equal(ask(s, "DELETE", path, NULL).status, 200);
-	assert_non_null(strstr(revoked(s), "-2k.*"));
+	assert_true(key_is_revoked(s, app, KEY_SANDBOX, 2));
 }
 
 static void subscription_to_an_api_that_is_gone_is_not_listed(void **state)
@@ -420,7 +423,7 @@ static void subscription_to_an_api_that_is_gone_is_not_listed(void **state)
 	assert_int_equal(
 		ask(s, "DELETE", arena_printf(s->a, STORE "/subscriptions/%s", id), NULL).status,
 		200);
-	assert_string_not_equal(revoked(s), "");
+	assert_non_null(strstr(ask(s, "GET", LIVE_PATH, NULL).text, "client:"));
 }
 
 static void application_moves_with_its_subscriptions(void **state)

@@ -2,15 +2,23 @@
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/revoked.h"
 #include "portal/core/application.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/customers.h"
 
 #define SITE "/api/portal/v1"
 
 static const struct revoked *list_of(struct scene *s, const char *gateway)
 {
-	const struct answer list = ask(s, "GET", "/gateway/live", NULL);
+	const struct answer list = ask(s, "GET", LIVE_PATH, NULL);
 
 	return revoked_read_live(s->a, list.text, list.n, gateway);
+}
+
+static const char *plan_at(struct scene *s, const char *gateway, const char *client)
+{
+	const struct live_document document = revoked_document(list_of(s, "shop/a0"), "/a0");
+
+	return revoked_plan(list_of(s, gateway), s->a, client, document.key.text);
 }
 
 static struct answer post(
@@ -44,23 +52,19 @@ static void list_has_only_changed_plans_and_no_names(void **state)
 	const char *client = client_id(s->a, app, KEY_SANDBOX);
 	const struct answer subscribed =
 		subscribe(s, app, put_running(s, "Shop", "v1", ""), "Unlimited");
+	const size_t before = ask(s, "GET", LIVE_PATH, NULL).n;
 
-	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text, "");
+	assert_null(plan_at(s, "shop/a0", client));
 	change(s, subscribed, "{'throttlingPolicy':'Gold'}");
-	assert_int_equal(ask(s, "GET", "/gateway/live", NULL).n, strlen("hash: Gold\n") + 24);
-	assert_null(revoked_plan(list_of(s, "shop/a0"), s->a,
-		client_id(s->a, application_add(s), KEY_SANDBOX), "Shop", "v1"));
-	assert_null(revoked_plan(list_of(s, "test/a0"), s->a, client, "Shop", "v1"));
-	assert_null(revoked_plan(list_of(s, "shop/a0"), s->a, client, "Shop", "v2"));
-	assert_null(revoked_plan(list_of(s, "shop/a0"), s->a, "P_", "Shop", "v1"));
-	assert_string_equal(
-		revoked_plan(list_of(s, "shop/a0"), s->a, client, "Shop", "v1"), "Gold");
+	assert_int_equal(ask(s, "GET", LIVE_PATH, NULL).n, before + strlen("hash: Gold\n") + 24);
+	assert_null(plan_at(s, "shop/a0", client_id(s->a, application_add(s), KEY_SANDBOX)));
+	assert_null(plan_at(s, "test/a0", client));
+	assert_null(plan_at(s, "shop/a0", "P_"));
+	assert_string_equal(plan_at(s, "shop/a0", client), "Gold");
 	change(s, subscribed, "{'throttlingPolicy':'Unlimited'}");
-	assert_string_equal(
-		revoked_plan(list_of(s, "shop/a0"), s->a, client, "Shop", "v1"), "Unlimited");
+	assert_string_equal(plan_at(s, "shop/a0", client), "Unlimited");
 }
 
-/* revoked_has is all that released images ask. */
 static void suspension_revokes_keys_and_tokens_until_it_ends(void **state)
 {
 	struct scene *s = *state;
@@ -75,13 +79,12 @@ static void suspension_revokes_keys_and_tokens_until_it_ends(void **state)
 	assert_int_equal(suspend(s, "{'owner':'admin','reason':'late'}"), 204);
 	assert_true(has_event(s, "owner.suspended"));
 	assert_int_equal(post(s, app, "keys/PRODUCTION/generate-token", "{}").status, 403);
-	for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
-		assert_true(revoked_has(list_of(s, "shop/a0"), ids[i]));
-		assert_true(revoked_is_suspended(list_of(s, "shop/a0"), s->a, ids[i]));
-	}
+	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
+		assert_int_equal(
+			revoked_judge(list_of(s, "shop/a0"), s->a, ids[i]), LIVE_SUSPENDED);
 	ask(s, "POST", SITE "/customers/resume", "{'owner':'admin'}");
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
-		assert_false(revoked_has(list_of(s, "shop/a0"), ids[i]));
+		assert_int_equal(revoked_judge(list_of(s, "shop/a0"), s->a, ids[i]), LIVE_VALID);
 }
 
 static void suspension_outlasts_the_owners_applications(void **state)
@@ -97,7 +100,6 @@ static void suspension_outlasts_the_owners_applications(void **state)
 	assert_int_equal(suspend(s, "{'owner':'an','reason':'late'}"), 404);
 	assert_int_equal(suspend(s, "{'owner':'pat','reason':'late'}"), 403); /* pat asks */
 	assert_int_equal(suspend(s, "{'owner':'ann','reason':'late'}"), 204);
-	assert_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, ".*")); /* it has no key */
 	assert_non_null(strstr(
 		ask(s, "POST",
 			arena_printf(s->a,

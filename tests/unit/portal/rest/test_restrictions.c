@@ -1,4 +1,5 @@
 /* No route drops or reveals a restriction. */
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/identity.h"
 
 #define APIS "/api/am/publisher/v1/apis"
@@ -129,48 +130,16 @@ static void publisher_api_reports_the_scopes_that_the_gateway_requires(void **st
 		json_get(api_ask(s, "PUT", id, got.text).json, "operations"), operations));
 }
 
-static void live_list_names_a_hidden_api_only_for_older_gateways(void **state)
+static void live_list_does_not_name_a_hidden_api(void **state)
 {
-	static const struct {
-		int stage_version;
-		const char *ready;
-		bool is_named;
-	} cases[] = { { 5, "True", true }, { 6, "False", true }, { 6, "True", false } };
 	struct scene *s = *state;
 
 	deploy(s, "prod", "v1", ",'state':'RETIRED'");
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		put(s, arena_printf(s->a,
-			       "{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'prod','name':'pay'},"
-			       "'status':{'image':{'stageVersion':%d},"
-			       "'conditions':[{'type':'Ready','status':'%s'}]}}",
-			       cases[i].stage_version, cases[i].ready));
-		assert_int_equal(strstr(ask(s, "GET", "/gateway/live", NULL).text, "/pay") != NULL,
-			cases[i].is_named);
-		assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
-		assert_false(revoked_blocks_api(live_at(s, "staging/pay")));
-		assert_non_null(revoked_deprecation(live_at(s, "prod/pay"), "/pay"));
-		assert_null(revoked_deprecation(live_at(s, "prod/pay"), "/menu"));
-	}
-}
-
-static void publisher_is_warned_that_an_older_image_cannot_block_one_document(void **state)
-{
-	struct scene *s = *state;
-	const char *id = deploy(s, "prod", "v1", "");
-
-	document_put(s, "prod", "pay.2", "'title':'Menu','version':'v1','context':'/menu'");
-	for (int version = 6; version <= 7; version++) {
-		put(s, arena_printf(s->a,
-			       "{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'prod','name':'pay'},"
-			       "'status':{'image':{'stageVersion':%d}}}",
-			       version));
-		as("pat", ROLE_PUBLISHER);
-		assert_int_equal(strstr(site(s, "GET", id, "", NULL).text, "keeps serving") != NULL,
-			version == 6);
-		as("eve", ROLE_SUBSCRIBER);
-		assert_null(json_get(site(s, "GET", id, "", NULL).json, "imageWarnings"));
-	}
+	assert_null(strstr(ask(s, "GET", LIVE_PATH, NULL).text, "/pay"));
+	assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
+	assert_false(revoked_blocks_api(live_at(s, "staging/pay")));
+	assert_non_null(revoked_deprecation(live_at(s, "prod/pay"), "/pay"));
+	assert_null(revoked_deprecation(live_at(s, "prod/pay"), "/menu"));
 }
 
 static void demotion_of_an_absent_api_holds_until_a_publisher_lifts_it(void **state)
@@ -212,8 +181,7 @@ int main(void)
 		SCENE_TEST(audience_that_cannot_be_read_is_refused),
 		SCENE_TEST(import_does_not_show_hidden_operations),
 		SCENE_TEST(publisher_api_reports_the_scopes_that_the_gateway_requires),
-		SCENE_TEST(live_list_names_a_hidden_api_only_for_older_gateways),
-		SCENE_TEST(publisher_is_warned_that_an_older_image_cannot_block_one_document),
+		SCENE_TEST(live_list_does_not_name_a_hidden_api),
 		SCENE_TEST(demotion_of_an_absent_api_holds_until_a_publisher_lifts_it),
 		SCENE_TEST(import_does_not_demote_an_absent_api),
 	};

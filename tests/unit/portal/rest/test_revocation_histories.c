@@ -1,5 +1,5 @@
 /* Generated histories of one application, which begin with the keys of an earlier release. After
- * each step, both lists must refuse exactly the revoked credentials. */
+ * each step, the list must refuse exactly the revoked credentials. */
 #include "tests/unit/portal/rest/clients.h"
 
 enum {
@@ -124,20 +124,17 @@ static void step_wait(struct history *h)
 	h->s->memory.now_ms += INT64_C(60000) << pick(h, 17);
 }
 
-static void lists_check(struct history *h, unsigned int seed, int step)
+static void list_check(struct history *h, unsigned int seed, int step)
 {
-	const struct revoked *v1 = list_of(h->s, V1);
-	const struct revoked *v2 = list_of(h->s, V2);
+	const struct revoked *list = list_of(h->s);
 
 	vec_foreach (const struct issued *, c, &h->issued)
-		if (c->expires_s > now_s(h) &&
-			(revoked_has(v1, c->jti) != c->is_revoked ||
-				list_refuses(h->s, v2, c->jti) != c->is_revoked))
+		if (c->expires_s > now_s(h) && list_refuses(h->s, list, c->jti) != c->is_revoked)
 			fail_msg("seed %u, step %d: %s must be %s", seed, step, c->jti,
 				c->is_revoked ? "refused" : "accepted");
 }
 
-static void both_lists_refuse_exactly_what_was_revoked(void **state)
+static void the_list_refuses_exactly_what_was_revoked(void **state)
 {
 	static void (*const steps[])(struct history *) = { step_key, step_key, step_token,
 		step_token, step_revoke, step_revoke, step_revoke, step_unsubscribe, step_wait };
@@ -155,20 +152,20 @@ static void both_lists_refuse_exactly_what_was_revoked(void **state)
 			step_key(&h);
 		for (int step = 0; step < STEPS; step++) {
 			steps[pick(&h, ARRAY_LEN(steps))](&h);
-			lists_check(&h, seed, step);
+			list_check(&h, seed, step);
 		}
 		application_delete(s, h.client);
 		vec_foreach (struct issued *, c, &h.issued)
 			c->is_revoked = true;
 		step_wait(&h);
-		lists_check(&h, seed, STEPS);
+		list_check(&h, seed, STEPS);
 	}
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		SCENE_TEST(both_lists_refuse_exactly_what_was_revoked),
+		SCENE_TEST(the_list_refuses_exactly_what_was_revoked),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,14 +2,10 @@
 #include "gateway/core/telemetry/usage.h"
 #include "lib/api/portal.h"
 #include "portal/keys/marks.h"
-#include "portal/server/tasks.h"
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/clients.h"
-
-enum {
-	V1_LINE_BYTES = 38, /* of a key with a five-digit number */
-};
 
 static void marks_put(struct scene *s, const char *name, const char *owner, const char *lines)
 {
@@ -19,11 +15,12 @@ static void marks_put(struct scene *s, const char *name, const char *owner, cons
 		       name, marks_owner(s->a, owner), lines));
 }
 
-/* Stores what that many rotations of an API key leave behind. */
-static void rotations_put(struct scene *s, struct client c, const char *owner, int n)
+/* Gives the client a line of about that many bytes, which lists each valid key below a revoked one.
+ */
+static void line_put(struct scene *s, struct client c, const char *owner, int bytes)
 {
 	marks_put(s, arena_printf(s->a, PORTAL_REVOKED_PREFIX "%s", c.application), owner,
-		arena_printf(s->a, "%s-1k.* %d 0\\n", c.id, n));
+		arena_printf(s->a, "%s-%dk.* 1 0\\n", c.id, bytes / (2 + LIVE_HASH_DIGITS)));
 	task_run(s, live_measure);
 }
 
@@ -36,26 +33,6 @@ static void shared_marks_fill(struct scene *s, size_t bytes)
 	for (int i = 0; lines.len < bytes; i++)
 		str_addf(&lines, "P_%025da-k.%022d 1 0 gbY32PzSxtpj\\n", i, i);
 	marks_put(s, MARKS_CONFIG_MAP, "", lines.ptr);
-}
-
-static void api_put(struct scene *s, int stage_version)
-{
-	portal_cache_object(&s->portal, (struct ref){ KIND_API, "shop", "orders" },
-		json_format(s->a,
-			"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop','name':'orders','resourceVersion':'1'},"
-			"'status':{'image':{'stageVersion':%d}}}",
-			stage_version));
-}
-
-static bool overflow_is_announced(struct scene *s)
-{
-	task_run(s, live_measure);
-	task_run(s, task_ensure_certificates);
-	task_run(s, task_announce);
-	return json_get(
-		json_get(memory_get(&s->memory, KIND_CONFIG_MAP, "wso2-system", PORTAL_CONFIG_MAP),
-			"data"),
-		PORTAL_LIVE_LIST_FULL);
 }
 
 /* Caches the marks of applications that the owner has deleted just now. */
@@ -94,8 +71,8 @@ static void rotations_add_nothing_to_the_store_or_the_list(void **state)
 	assert_false(is_revoked(s, pinned));
 	assert_string_equal(text_of(json_get(record_of(s, ann), "data"), "revoked"),
 		arena_printf(s->a, "%s-2k.* 30 0\n", ann.id));
-	assert_in_range(ask(s, "GET", V2, NULL).n, 0, 100);
-	assert_null(strstr(ask(s, "GET", V2, NULL).text, ann.id + 2));
+	assert_in_range(ask(s, "GET", LIVE_PATH, NULL).n, 0, 100);
+	assert_null(strstr(ask(s, "GET", LIVE_PATH, NULL).text, ann.id + 2));
 	assert_int_equal(usage_key_id(jti_of(s, current)).n, strlen(jti_of(s, current)));
 }
 
@@ -113,8 +90,7 @@ static void full_list_of_a_release_stays_in_force_and_stops_no_revocation(void *
 	assert_false(is_revoked(s, kept));
 	application_delete(s, ann);
 	assert_true(is_revoked(s, kept));
-	assert_true(list_refuses(s, list_of(s, V1), earlier));
-	assert_true(list_refuses(s, list_of(s, V2), earlier));
+	assert_true(list_refuses(s, list_of(s), earlier));
 }
 
 static void client_beyond_its_allowance_loses_only_its_own_tokens(void **state)
@@ -133,7 +109,7 @@ static void client_beyond_its_allowance_loses_only_its_own_tokens(void **state)
 	assert_false(is_revoked(s, key));
 	assert_false(is_revoked(s, neighbours));
 	assert_false(is_revoked(s, token_new(s, eve)));
-	assert_string_equal(ask(s, "GET", V1, NULL).text, arena_printf(s->a, "%s.*\n", eve.id));
+	assert_in_range(ask(s, "GET", LIVE_PATH, NULL).n, 0, 100);
 }
 
 static void replica_with_a_stale_cache_issues_a_valid_key_and_loses_no_revocation(void **state)
@@ -146,7 +122,7 @@ static void replica_with_a_stale_cache_issues_a_valid_key_and_loses_no_revocatio
 	const char *second;
 
 	api_key_revoke(s, ann, first);
-	before = list_of(s, V2);
+	before = list_of(s);
 	portal_cache_object(&s->portal, ref_of(record_of(s, ann)), NULL);
 	second = api_key_new(s, ann);
 	assert_false(list_refuses(s, before, jti_of(s, second)));
@@ -162,8 +138,7 @@ static void replica_sends_no_list_before_its_caches_are_complete(void **state)
 	struct scene *s = *state;
 
 	s->portal.is_loading = true;
-	assert_int_equal(ask(s, "GET", V1, NULL).status, 503);
-	assert_int_equal(ask(s, "GET", V2, NULL).status, 503);
+	assert_int_equal(ask(s, "GET", LIVE_PATH, NULL).status, 503);
 }
 
 static void replica_changes_nothing_before_it_knows_all_suspensions(void **state)
@@ -184,14 +159,10 @@ static void owner_who_crowds_a_list_can_revoke_but_gets_nothing_new(void **state
 	const char *key = api_key_new(s, other);
 	const char *token = token_new(s, other);
 
-	api_put(s, 7);
-	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES * 9 / 10);
-	assert_true(live_used_ratio(&s->portal, LIVE_V1) == 0);
-	(void)api_key_new(s, eve);
-
-	api_put(s, 6);
-	assert_false(overflow_is_announced(s));
-	assert_in_range(100 * live_used_ratio(&s->portal, LIVE_V1), 88, 90);
+	line_put(s, eve, "eve", LIVE_FULL_BYTES / 10 * 7);
+	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'early'}").status, 201);
+	line_put(s, eve, "eve", LIVE_FULL_BYTES / 10 * 9);
+	assert_in_range(100 * live_used_ratio(&s->portal), 88, 90);
 	assert_int_equal(api_key_post(s, eve, "generate", "{}").status, 429);
 	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'next'}").status, 429);
 	api_key_revoke(s, other, key);
@@ -202,40 +173,32 @@ static void owner_who_crowds_a_list_can_revoke_but_gets_nothing_new(void **state
 	(void)api_key_new(s, client_new(s, "ann", "shop"));
 }
 
-static void first_version_fails_closed_while_it_does_not_fit(void **state)
+static void list_fails_closed_while_it_does_not_fit(void **state)
 {
 	struct scene *s = *state;
 	const struct client eve = client_new(s, "eve", "loop");
 	const struct client ann = client_new(s, "ann", "shop");
 	const char *key = api_key_new(s, ann);
 
-	api_put(s, 6);
-	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES + 1000);
-	assert_true(overflow_is_announced(s));
-	assert_true(revoked_blocks_api(list_of(s, V1)));
-	assert_false(revoked_blocks_api(list_of(s, V2)));
+	portal_cache_object(&s->portal, (struct ref){ KIND_API, "shop", "orders" },
+		json_format(s->a,
+			"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop','name':'orders','resourceVersion':'1'}}"));
+	line_put(s, eve, "eve", LIVE_MAX_BYTES + 1000);
+	assert_true(revoked_blocks_api(list_of(s)));
 	api_key_revoke(s, ann, key);
-	assert_true(list_refuses(s, list_of(s, V2), jti_of(s, key)));
-	assert_false(list_refuses(s, list_of(s, V2), jti_of(s, api_key_new(s, ann))));
-
-	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES);
-	assert_false(overflow_is_announced(s));
-	assert_false(revoked_blocks_api(list_of(s, V1)));
+	line_put(s, eve, "eve", 1000);
+	assert_false(revoked_blocks_api(list_of(s)));
 	assert_true(is_revoked(s, key));
 }
 
-static void full_second_version_refuses_only_new_things(void **state)
+static void full_list_refuses_only_new_things(void **state)
 {
 	struct scene *s = *state;
 	const struct client eve = client_new(s, "eve", "loop");
 	const struct client ann = client_new(s, "ann", "shop");
 	const char *key = api_key_new(s, ann);
 
-	/* Each valid key below a revoked one is an item of the client's line. */
-	marks_put(s, arena_printf(s->a, PORTAL_REVOKED_PREFIX "%s", eve.application), "eve",
-		arena_printf(
-			s->a, "%s-%dk.* 1 0\\n", eve.id, LIVE_FULL_BYTES / (2 + LIVE_HASH_DIGITS)));
-	task_run(s, live_measure);
+	line_put(s, eve, "eve", LIVE_FULL_BYTES);
 	assert_int_equal(api_key_post(s, ann, "generate", "{}").status, 503);
 	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'next'}").status, 503);
 	api_key_revoke(s, ann, key);
@@ -269,8 +232,7 @@ static void deleted_application_is_forgotten_after_its_credentials_and_many_late
 	assert_null(record_of(s, brief));
 	assert_non_null(record_of(s, bystander));
 	assert_true(is_revoked(s, key));
-	assert_in_range(ask(s, "GET", V2, NULL).n, 0, 512 * 1024);
-	assert_in_range(ask(s, "GET", V1, NULL).n, 0, V1_LINE_BYTES);
+	assert_in_range(ask(s, "GET", LIVE_PATH, NULL).n, 0, 512 * 1024);
 }
 
 static void deletion_stops_a_forgotten_key_until_the_application_is_restored(void **state)
@@ -286,12 +248,11 @@ static void deletion_stops_a_forgotten_key_until_the_application_is_restored(voi
 	backup = json_text(s->a, application_json(s->a, &app, "wso2"));
 	jti = jti_of(s, api_key_new(s, ann));
 	put(s, backup);
-	assert_false(list_refuses(s, list_of(s, V2), jti));
+	assert_false(list_refuses(s, list_of(s), jti));
 	application_delete(s, ann);
 	s->memory.now_ms += INT64_C(800) * 24 * 3600 * 1000;
 	task_run(s, denylist_sweep);
-	assert_true(list_refuses(s, list_of(s, V2), jti));
-	assert_string_equal(ask(s, "GET", V1, NULL).text, "");
+	assert_true(list_refuses(s, list_of(s), jti));
 	put(s, backup);
 	assert_false(is_revoked(s, api_key_new(s, ann)));
 	assert_false(is_revoked(s, token_new(s, ann)));
@@ -325,8 +286,8 @@ int main(void)
 		SCENE_TEST(replica_sends_no_list_before_its_caches_are_complete),
 		SCENE_TEST(replica_changes_nothing_before_it_knows_all_suspensions),
 		SCENE_TEST(owner_who_crowds_a_list_can_revoke_but_gets_nothing_new),
-		SCENE_TEST(first_version_fails_closed_while_it_does_not_fit),
-		SCENE_TEST(full_second_version_refuses_only_new_things),
+		SCENE_TEST(list_fails_closed_while_it_does_not_fit),
+		SCENE_TEST(full_list_refuses_only_new_things),
 		SCENE_TEST(
 			deleted_application_is_forgotten_after_its_credentials_and_many_later_deletions),
 		SCENE_TEST(deletion_stops_a_forgotten_key_until_the_application_is_restored),

@@ -3,6 +3,7 @@
 #include "portal/keys/marks.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/spared.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/clients.h"
 
 #define SUBSCRIPTIONS "/api/am/store/v1/subscriptions"
@@ -58,21 +59,10 @@ static size_t block_count(struct scene *s)
 {
 	size_t n = 0;
 
-	for (const char *at = ask(s, "GET", V2, NULL).text; (at = strstr(at, "block:")); at++)
+	for (const char *at = ask(s, "GET", LIVE_PATH, NULL).text; (at = strstr(at, "block:"));
+		at++)
 		n++;
 	return n;
-}
-
-static void old_api_report(struct scene *s, const char *status)
-{
-	const struct json *api = json_format(s->a,
-		"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop',"
-		"'name':'a0','resourceVersion':'1'},'status':%j}",
-		json_format(s->a, status));
-
-	portal_cache_object(&s->portal, ref_of(api), NULL);
-	portal_cache_object(&s->portal, ref_of(api), api);
-	task_finish(s, spared_keys_maintain);
 }
 
 static struct application stored_application(struct scene *s, struct client c)
@@ -131,26 +121,6 @@ static void key_of_an_earlier_release_is_spared(void **state)
 	assert_true(is_revoked(s, key));
 }
 
-static void old_image_revokes_the_key_now_or_later(void **state)
-{
-	static const char *const old[] = { "{'image':{'stageVersion':6}}",
-		"{'image':{'stageVersion':7},'portal':{'blocksSubscriptions':false}}" };
-	struct scene *s = *state;
-	struct mover m = mover_new(s);
-
-	for (size_t i = 0; i < 2 * ARRAY_LEN(old); i++) {
-		const bool is_old_at_first = i % 2 == 0;
-		const char *key = api_key_new(s, m.client);
-
-		old_api_report(s, is_old_at_first ? old[i / 2] : "{}");
-		unsubscribe(s, m.old_subscription);
-		assert_int_equal(is_revoked(s, key), is_old_at_first);
-		old_api_report(s, old[i / 2]);
-		assert_true(is_revoked(s, key));
-		m.old_subscription = subscribe(s, m.client, m.old_api);
-	}
-}
-
 static void key_outlasts_the_old_api_by_years(void **state)
 {
 	struct scene *s = *state;
@@ -194,7 +164,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(one_line_serves_all_keys_and_repeats_and_ends_with_the_last_key),
 		SCENE_TEST(key_of_an_earlier_release_is_spared),
-		SCENE_TEST(old_image_revokes_the_key_now_or_later),
 		SCENE_TEST(key_outlasts_the_old_api_by_years),
 		SCENE_TEST(full_list_revokes_the_key_instead_of_growing),
 	};

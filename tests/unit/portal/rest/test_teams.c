@@ -1,6 +1,7 @@
 /* Applications that belong to a group. */
 #include "portal/core/application.h"
 #include "portal/people/binding.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define ADMIN "/api/am/admin/v0.16"
@@ -76,13 +77,13 @@ static void a_transfer_to_the_same_owner_revokes_on_request(void **state)
 
 	subscribe(s, id, put_running(s, "Shop", "v1", ""));
 	assert_int_equal(below(s, "POST", id, "/api-keys/PRODUCTION/generate", "{}").status, 200);
-	const char *before = ask(s, "GET", "/gateway/live", NULL).text;
+	const char *before = ask(s, "GET", LIVE_PATH, NULL).text;
 
 	assert_false(json_get_bool(transfer(s, id, "ann").json, "credentialsRevoked", true));
-	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text, before);
+	assert_string_equal(ask(s, "GET", LIVE_PATH, NULL).text, before);
 	assert_true(json_get_bool(
 		transfer(s, id, "ann&keepCredentials=false").json, "credentialsRevoked", false));
-	assert_string_not_equal(ask(s, "GET", "/gateway/live", NULL).text, before);
+	assert_string_not_equal(ask(s, "GET", LIVE_PATH, NULL).text, before);
 }
 
 static void members_share_an_application_and_its_creator_can_leave(void **state)

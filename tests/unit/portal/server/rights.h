@@ -45,7 +45,6 @@ static const struct {
 	{ "/oauth2/jwks", "*...." },
 	{ "/.well-known/oauth-authorization-server", "*...." },
 	{ "/.well-known/oauth-authorization-server/oauth2/token", "*...." },
-	{ "/gateway/live", "*...." },
 	{ "/gateway/live/v2", "*...." },
 
 	{ ADMIN "/import/api", ".p..." },

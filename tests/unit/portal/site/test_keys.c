@@ -1,4 +1,6 @@
 /* Two secrets at a time, each with its own end and its own tokens. */
+#include "portal/core/application.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 static const char *new_application(struct scene *s)
@@ -110,7 +112,8 @@ static void keys_are_listed_without_secrets_and_revoked_by_id(void **state)
 	assert_null(strstr(shown.text, text_of(secret, "consumerSecret")));
 	api_key = json_at(json_get(shown.json, "keys"), 1);
 	assert_int_equal(revoke_key(s, app, api_key), 204);
-	assert_non_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, "-1k.*\n"));
+	assert_true(live_text_refuses(s->a, ask(s, "GET", LIVE_PATH, NULL).text,
+		arena_printf(s->a, "%s-1k.random", client_id(s->a, app, KEY_PRODUCTION))));
 }
 
 static void last_secret_ends_the_tokens_of_earlier_ones(void **state)

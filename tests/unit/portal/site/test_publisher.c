@@ -1,4 +1,6 @@
 /* What publishers set, and what subscribers and gateways notice of it. */
+#include "gateway/core/auth/live/format.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
 static struct answer set(struct scene *s, const char *api, const char *body)
@@ -64,8 +66,9 @@ static void deprecation_reaches_gateways_and_subscribers(void **state)
 		"{}");
 	s->memory.now_ms += 5000;
 	assert_int_equal(set(s, api, "{'sunset':'2030-01-01'}").status, 200);
-	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text,
-		"api:shop/a0 deprecated 1797000000 1893456000 /a0\n");
+	assert_non_null(strstr(ask(s, "GET", LIVE_PATH, NULL).text,
+		arena_printf(s->a, "api:%s deprecated 1797000000 1893456000 %s\n",
+			revoked_alias("shop/a0", "").text, revoked_alias("shop/a0", "/a0").text)));
 	assert_string_equal(text_of(open_as_subscriber(s, api).json, "state"), "DEPRECATED");
 	as(NULL, ROLE_NONE);
 	assert_int_equal(
@@ -113,7 +116,7 @@ static void a_deprecation_is_undone_with_its_end_date(void **state)
 	assert_int_equal(
 		import_project(s, "overwrite=true", "Shop", "v1", "PUBLISHED").status, 409);
 	assert_int_equal(act(s, api, "Re-Publish").status, 200);
-	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text, "");
+	assert_null(strstr(ask(s, "GET", LIVE_PATH, NULL).text, "deprecated"));
 	assert_string_equal(text_of(open_as_subscriber(s, api).json, "state"), "PUBLISHED");
 	settings = set(s, api, "{}").json;
 	assert_string_equal(text_of(settings, "sunset"), "");

@@ -3,6 +3,7 @@
 #include "portal/keys/marks.h"
 #include "portal/keys/signing.h"
 #include "portal/token/longkey.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *key;
@@ -151,12 +152,9 @@ static void signing_keys_verify_only_their_own_kind(void **state)
 	assert_true(is_signed_like_a_token(s, key));
 }
 
-/* Returns the line that revokes the latest key. */
-static const char *line_of_key(struct scene *s)
+static bool gateways_refuse(struct scene *s, const char *jti)
 {
-	const char *id = json_get_str(claims, "jti");
-
-	return arena_printf(s->a, "%.*s.*\n", (int)strcspn(id, "."), id);
+	return live_text_refuses(s->a, scene_get(s, LIVE_PATH).text, jti);
 }
 
 static void revoked_key_is_in_the_live_text_until_it_would_have_ended(void **state)
@@ -171,9 +169,9 @@ static void revoked_key_is_in_the_live_text_until_it_would_have_ended(void **sta
 	revoked_type = KEY_PRODUCTION;
 	assert_int_equal(scene_run(s, revoke).response.status, 200);
 	assert_int_equal(scene_application(s).long_keys.n, 0);
-	assert_string_equal(scene_get(s, "/gateway/live").text, line_of_key(s));
+	assert_true(gateways_refuse(s, json_get_str(claims, "jti")));
 	s->memory.now_ms += (60 + MARKS_SKEW_S) * 1000;
-	assert_string_equal(scene_get(s, "/gateway/live").text, "");
+	assert_null(strstr(scene_get(s, LIVE_PATH).text, "client:"));
 }
 
 static void keys_end_with_the_subscription_that_they_name(void **state)
@@ -194,7 +192,8 @@ static void keys_end_with_the_subscription_that_they_name(void **state)
 	(void)scene_run(s, issue);
 	to_revoke = NULL;
 	assert_int_equal(scene_run(s, revoke).response.status, 200);
-	assert_string_equal(scene_get(s, "/gateway/live").text, line_of_key(s));
+	assert_true(gateways_refuse(s, json_get_str(claims, "jti")));
+	assert_false(gateways_refuse(s, before));
 	app = scene_application(s);
 	assert_int_equal(app.long_keys.n, 1);
 	assert_string_equal(((struct long_key *)app.long_keys.at[0])->id, before);
@@ -207,15 +206,15 @@ static void all_keys_of_an_application_are_listed_until_the_last_expires(void **
 
 	validity_s = 60;
 	(void)scene_run(s, issue);
-	first = line_of_key(s);
+	first = json_get_str(claims, "jti");
 	validity_s = 90;
 	(void)scene_run(s, issue);
 	assert_int_equal(scene_run(s, revoke_all).response.status, 200);
 	s->memory.now_ms += (89 + MARKS_SKEW_S) * 1000;
-	assert_string_equal(scene_get(s, "/gateway/live").text,
-		arena_printf(s->a, "%s%s", first, line_of_key(s)));
+	assert_true(gateways_refuse(s, first));
+	assert_true(gateways_refuse(s, json_get_str(claims, "jti")));
 	s->memory.now_ms += 60 * 1000;
-	assert_string_equal(scene_get(s, "/gateway/live").text, "");
+	assert_null(strstr(scene_get(s, LIVE_PATH).text, "client:"));
 }
 
 static void too_many_keys_are_refused_until_one_ends(void **state)

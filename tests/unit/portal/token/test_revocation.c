@@ -1,9 +1,11 @@
 /* Tokens that end before their time, what others are told about tokens, and what gateways are told
  * every two seconds. */
 #include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/live/format.h"
 #include "gateway/core/auth/revoked.h"
 #include "portal/keys/marks.h"
 #include "portal/token/revocation/revoke.h"
+#include "tests/support/live.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *get_token(struct scene *s)
@@ -95,6 +97,11 @@ static void inactive_token_is_described_by_nothing_else(void **state) /* 2.2 */
 
 /* ---- RFC 7009 ---- */
 
+static bool gateways_refuse(struct scene *s, const char *jti)
+{
+	return live_text_refuses(s->a, scene_get(s, LIVE_PATH).text, jti);
+}
+
 static void revoked_token_ends_and_gateways_hear_of_it(void **state)
 {
 	struct scene *s = *state;
@@ -103,14 +110,12 @@ static void revoked_token_ends_and_gateways_hear_of_it(void **state)
 		const char *token = get_token(s);
 		const char *other = get_token(s);
 		const char *id = text_of(introspect(s, token), "jti");
-		struct answer before = scene_get(s, "/gateway/live");
 
-		assert_null(strstr(before.text, id));
+		assert_false(gateways_refuse(s, id));
 		assert_int_equal(revoke(s, scene_client(s, APPLICATION), token).status, 200);
 		assert_false(is_active(s, token));
 		assert_true(is_active(s, other));
-		assert_non_null(
-			strstr(scene_get(s, "/gateway/live").text, arena_printf(s->a, "%s\n", id)));
+		assert_true(gateways_refuse(s, id));
 		use_opaque_tokens(s);
 	}
 }
@@ -156,7 +161,7 @@ static void key_can_end_all_its_tokens(void **state)
 	kept = scene_application(s);
 	assert_int_equal(scene_run(s, revoke_all).response.status, 200);
 	assert_false(is_active(s, first));
-	assert_string_equal(scene_get(s, "/gateway/live").text, arena_printf(s->a, "%s.*\n", id));
+	assert_true(gateways_refuse(s, arena_printf(s->a, "%s.1.random", id)));
 
 	/* In the same second: the next token is good, until it is revoked in turn. */
 	second = get_token(s);
@@ -168,22 +173,21 @@ static void key_can_end_all_its_tokens(void **state)
 	assert_true(is_active(s, get_token(s)));
 }
 
-/* ---- GET /gateway/live ---- */
+/* ---- the live list ---- */
 
 static void live_text_is_sent_when_it_has_changed(void **state)
 {
 	struct scene *s = *state;
-	struct answer first = scene_get(s, "/gateway/live");
+	struct answer first = scene_get(s, LIVE_PATH);
 	struct answer second;
 
 	assert_int_equal(first.status, 200);
-	assert_non_null(strstr(web_get(&first.headers, "ETag"), REVOKED_ETAG_BINDINGS));
-	assert_string_equal(first.text, "");
-	scene_request(s, "GET", "/gateway/live", NULL);
+	assert_true(str_starts(first.text, LIVE_BINDINGS_KNOWN "\n"));
+	scene_request(s, "GET", LIVE_PATH, NULL);
 	web_add(s->a, &s->request.headers, "If-None-Match", web_get(&first.headers, "ETag"));
 	assert_int_equal(scene_ask_on(s, &s->portal).status, 304);
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
-	scene_request(s, "GET", "/gateway/live", NULL);
+	scene_request(s, "GET", LIVE_PATH, NULL);
 	web_add(s->a, &s->request.headers, "If-None-Match", web_get(&first.headers, "ETag"));
 	second = scene_ask_on(s, &s->portal);
 	assert_int_equal(second.status, 200);
@@ -196,12 +200,14 @@ static void blocked_api_is_in_the_live_text(void **state)
 
 	scene_put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
 		     "{'namespace':'shop','name':'online-store'},'spec':{'state':'BLOCKED'}}");
-	assert_string_equal(scene_get(s, "/gateway/live").text, "api:shop/online-store blocked\n");
-	/* Its second document is not blocked, and gateways know only the whole API. */
+	assert_non_null(strstr(scene_get(s, LIVE_PATH).text,
+		arena_printf(
+			s->a, "api:%s blocked\n", revoked_alias("shop/online-store", "").text)));
+	/* Its second document is not blocked, so the API as a whole is not. */
 	scene_put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
 		     "{'namespace':'shop','name':'online-store.2'},'spec':{'title':'Orders',"
 		     "'version':'v1','api':'online-store','state':'PUBLISHED'}}");
-	assert_string_equal(scene_get(s, "/gateway/live").text, "");
+	assert_null(strstr(scene_get(s, LIVE_PATH).text, "api:"));
 }
 
 static void token_can_be_revoked_within_the_clock_skew(void **state)
@@ -212,7 +218,7 @@ static void token_can_be_revoked_within_the_clock_skew(void **state)
 	s->memory.now_ms += 3601 * 1000;
 	assert_false(is_active(s, token));
 	assert_int_equal(revoke(s, scene_client(s, APPLICATION), token).status, 200);
-	assert_string_not_equal(scene_get(s, "/gateway/live").text, "");
+	assert_non_null(strstr(scene_get(s, LIVE_PATH).text, "client:"));
 }
 
 static void expired_revocations_are_forgotten(void **state)
@@ -222,9 +228,9 @@ static void expired_revocations_are_forgotten(void **state)
 
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
 	s->memory.now_ms += (3600 + MARKS_SKEW_S - 1) * 1000;
-	assert_string_not_equal(scene_get(s, "/gateway/live").text, "");
+	assert_non_null(strstr(scene_get(s, LIVE_PATH).text, "client:"));
 	s->memory.now_ms += 60 * 1000;
-	assert_string_equal(scene_get(s, "/gateway/live").text, "");
+	assert_null(strstr(scene_get(s, LIVE_PATH).text, "client:"));
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
 	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", PORTAL_REVOKED_PREFIX APPLICATION);
 	assert_int_equal(strcspn(json_get_str(json_get(map, "data"), "revoked"), "\n") + 1,
@@ -236,9 +242,9 @@ static void polling_costs_no_request_to_the_api_server(void **state)
 	struct scene *s = *state;
 	unsigned int calls;
 
-	(void)scene_get(s, "/gateway/live");
+	(void)scene_get(s, LIVE_PATH);
 	calls = s->memory.calls;
-	(void)scene_get(s, "/gateway/live");
+	(void)scene_get(s, LIVE_PATH);
 	assert_int_equal(s->memory.calls, calls);
 }
 

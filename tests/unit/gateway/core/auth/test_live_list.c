@@ -163,7 +163,7 @@ static void a_suspension_needs_no_line_with_a_client_id(void **state)
 {
 	struct fixture f = fixture_new(*state);
 
-	LIST(&f, "%s suspended", revoked_hash(f.a, ANN, "", "", ""));
+	LIST(&f, "%s suspended", live_application_hash(f.a, ANN));
 	assert_string_equal(outcome(&f, ANN "-7k.a"), "owner suspended");
 	assert_string_equal(outcome(&f, ANN_SANDBOX ".1.a"), "owner suspended");
 	assert_string_equal(outcome(&f, BOB ".1.a"), "ok");
@@ -239,17 +239,6 @@ static void a_subscription_is_blocked_at_one_document(void **state)
 	assert_string_equal(outcome(&f, ANN ".1.a"), "ok");
 }
 
-static void the_body_s_marker_of_bindings_overrides_the_etag(void **state)
-{
-	struct fixture f = fixture_new(*state);
-
-	f.gateway = NULL;
-	list_set(&f, REVOKED_WITHOUT_BINDINGS);
-	assert_string_equal(outcome(&f, ANN ".1.a"), "ok");
-	list_set(&f, REVOKED_WITHOUT_BINDINGS "\n" LIVE_BINDINGS_KNOWN);
-	assert_string_equal(outcome(&f, ANN ".1.a"), "subscription");
-}
-
 static void malformed_lines_fail_closed(void **state)
 {
 	struct fixture f = fixture_new(*state);
@@ -284,7 +273,6 @@ int main(void)
 		WITH_ARENA(a_former_name_opens_only_its_own_document),
 		WITH_ARENA(plans_and_bindings_follow_a_renamed_document),
 		WITH_ARENA(a_subscription_is_blocked_at_one_document),
-		WITH_ARENA(the_body_s_marker_of_bindings_overrides_the_etag),
 		WITH_ARENA(malformed_lines_fail_closed),
 		WITH_ARENA(a_credential_that_does_not_cover_the_api_is_told_the_remedy),
 	};
