@@ -28,11 +28,10 @@ static void members_pack(struct plan *p, const struct inputs *in)
 	const struct vec members = members_read(in);
 	struct packs releases = packs_read(in, PACK_RELEASE);
 	struct packs access = packs_read(in, PACK_ACCESS);
-	const bool is_shared = pod_reports_allow_sharing(p, in, access_is_shared(in));
 
 	releases_pack(p, in, &members, &releases);
 	shared_pods_settle(p, in, &releases.at[0]);
-	state_apply(p, in, access_pack(p, in, &members, &access, is_shared));
+	state_apply(p, in, access_pack(p, in, &members, &access));
 	pod_reports_record_memory(p, in);
 	packs_apply(p, in, &releases, &access);
 }

@@ -12,7 +12,6 @@
 #include "api-svc/stage/release.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
-#include "lib/base/str.h"
 #include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
@@ -31,7 +30,6 @@ enum {
 /* A file for the pods. It is in several packs while it moves from one to another. */
 struct item {
 	const struct used_security *security;
-	const char *member; /* NULL if all members share the file */
 	const char *key;
 	struct security_file wanted;
 	struct security_file packed[ACCESS_PACKS];
@@ -44,16 +42,6 @@ struct packing {
 	struct packs *packs;
 	struct vec items; /* struct item * */
 };
-
-bool access_is_shared(const struct inputs *in)
-{
-	const struct packs packs = packs_read(in, PACK_ACCESS);
-
-	for (size_t i = 0; i < packs.n; i++)
-		if (json_first(pack_files(in, &packs.at[i], "")))
-			return true;
-	return false;
-}
 
 /* ---- files ---- */
 
@@ -90,22 +78,20 @@ static struct security_file file_trim(struct arena *a, struct security_file want
 
 /* ---- placing ---- */
 
-/* Adds an item, and reserves the space that it has now, so that no other can displace it. A shared
- * file takes the place of the members' own files in each pack that has any. */
-static void item_add(struct packing *g, const struct used_security *s, const char *member,
-	struct security_file wanted)
+/* Adds an item, and reserves the space that it has now, so that no other can displace it. Packs
+ * that an earlier release wrote may have a file for each member, which the shared file replaces. */
+static void item_add(struct packing *g, const struct used_security *s, struct security_file wanted)
 {
 	const struct inputs *in = g->in;
 	struct item *item = arena_alloc(in->arena, sizeof(*item));
 
-	*item = (struct item){ .security = s, .member = member, .wanted = wanted };
-	item->key = arena_printf(
-		in->arena, "%s_%s" SECURITY_FILE_SUFFIX, member ? member : "", s->name);
+	*item = (struct item){ .security = s, .wanted = wanted };
+	item->key = arena_printf(in->arena, "_%s" SECURITY_FILE_SUFFIX, s->name);
 	for (size_t i = 0; i < ACCESS_PACKS; i++) {
 		struct pack *pack = &g->packs->at[i];
 
-		item->packed[i] = security_file_read(
-			in, pack, member ? item->key : security_file_find(in, pack, s->name));
+		item->packed[i] =
+			security_file_read(in, pack, security_file_find(in, pack, s->name));
 		pack->bytes += file_bytes(item->packed[i]);
 	}
 	vec_add(in->arena, &g->items, item);
@@ -152,8 +138,7 @@ static size_t item_find_packed(const struct item *item)
 /* Returns NULL if all of the item is placed, and otherwise UNFIT_ADDITIONS or UNFIT_ALL. */
 static const char *item_place(const struct packing *g, struct item *item)
 {
-	const size_t first =
-		packs_first_choice(g->packs, item->member ? item->member : item->security->name);
+	const size_t first = packs_first_choice(g->packs, item->security->name);
 
 	if (item_find_home(g, item, first, item->wanted, NEW_CALLERS_MAX_BYTES))
 		return NULL;
@@ -195,7 +180,7 @@ static void item_leave_former_packs(const struct packing *g, const struct item *
 	}
 }
 
-static void items_add(struct packing *g, const struct vec *members, bool is_shared)
+static void items_add(struct packing *g, const struct vec *members)
 {
 	struct vec packed = { 0 };
 
@@ -207,30 +192,25 @@ static void items_add(struct packing *g, const struct vec *members, bool is_shar
 	vec_foreach (const struct used_security *, s, &securities) {
 		const struct security_file wanted = used_security_file(g->in, s);
 
-		if (!wanted.text)
-			continue;
-		if (is_shared)
-			item_add(g, s, NULL, wanted);
-		else
-			vec_foreach (const struct member *, m, &s->members)
-				item_add(g, s, m->name, wanted);
+		if (wanted.text)
+			item_add(g, s, wanted);
 	}
 }
 
-const struct json *access_pack(struct plan *p, const struct inputs *in, const struct vec *members,
-	struct packs *packs, bool is_shared)
+const struct json *access_pack(
+	struct plan *p, const struct inputs *in, const struct vec *members, struct packs *packs)
 {
 	struct packing g = { .plan = p, .in = in, .packs = packs };
 	struct arena *a = in->arena;
 	struct json *unfit = json_object(a);
 
 	blocks_pack(in, members, &packs->at[0]);
-	items_add(&g, members, is_shared);
+	items_add(&g, members);
 	vec_foreach (struct item *, item, &g.items) {
 		const char *lacking = item_place(&g, item);
 
 		vec_foreach (const struct member *, m, &item->security->members)
-			if (lacking && (!item->member || str_eq(item->member, m->name)))
+			if (lacking)
 				json_set_str(a, json_sub(a, unfit, m->name), item->security->name,
 					lacking);
 	}

@@ -4,20 +4,15 @@
 #ifndef API_SVC_SHARED_ACCESS_H
 #define API_SVC_SHARED_ACCESS_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct json;
 struct packs;
 struct plan;
 struct vec;
 
-/* Returns whether the live packs have files that all members share. */
-bool access_is_shared(const struct inputs *in);
-
-/* Fills the packs for the members that have a packed release. Unless is_shared is set, each member
- * gets its own files. Returns `unfit` of struct gateway_state. */
-const struct json *access_pack(struct plan *p, const struct inputs *in, const struct vec *members,
-	struct packs *packs, bool is_shared);
+/* Fills the packs for the members that have a packed release. Returns `unfit` of struct
+ * gateway_state. */
+const struct json *access_pack(
+	struct plan *p, const struct inputs *in, const struct vec *members, struct packs *packs);
 
 #endif

@@ -46,9 +46,8 @@ const struct json *gateways_report(struct sim *s, const struct json *pod, const 
 
 	if (!members)
 		return pod_report(pod);
-	return json_get(members, api)
-		       ? json_get(members, api)
-		       : json_format(s->arena, "{'files':{},'gateway':{'sharesCredentials':true}}");
+	return json_get(members, api) ? json_get(members, api)
+				      : json_format(s->arena, "{'files':{},'gateway':{}}");
 }
 
 static bool pod_mounts(const struct slot *x, struct ref secret)

@@ -100,7 +100,7 @@ static struct json *pod_report(struct served *s, const struct json *pod, const c
 	if (json_get(cluster.reports, ref_of(pod).name))
 		return json_format(a, "{'body':%j}", json_get(cluster.reports, ref_of(pod).name));
 	return json_prune(json_format(a,
-		"{'body':{'gateway':{'sharesCredentials':true},'revision':%s,'credentials':{'keys.json':%s},'files':{%s:%s}}}",
+		"{'body':{'revision':%s,'credentials':{'keys.json':%s},'files':{%s:%s}}}",
 		pod_revision(s, pod, api), pod_file(s, pod, api, "keys.json.version"),
 		arena_printf(a, "/etc/gateway/credentials/%s_login.json", api),
 		deny ? arena_dupn(a, sha256_hex(a, deny, strlen(deny)), 16) : NULL));

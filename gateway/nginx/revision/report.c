@@ -79,8 +79,8 @@ static struct json *summary_json(
 	for (const struct trials *t = named; t; t = t->next)
 		if (t->accepted.reason && !t->member->current)
 			json_add_str(a, unserved, t->member->name);
-	return json_format(a, "{'sharesCredentials':%b,'memoryPercent':%d,'unserved':%j}", true,
-		(int)room_used_percent(root), unserved);
+	return json_format(
+		a, "{'memoryPercent':%d,'unserved':%j}", (int)room_used_percent(root), unserved);
 }
 
 static struct json *shared_json(ngx_http_request_t *r, struct arena *a, const struct trials *named)

@@ -32,7 +32,7 @@ static bool pods_observe(struct world *w, struct err *err UNUSED)
 		if (report_is_wanted(w, r))
 			json_set(a, json_sub(a, observed, "reports"), r->name,
 				json_format(a,
-					"{'status':200,'body':{'revision':%s,'credentials':{},'files':{},'gateway':{'sharesCredentials':true}}}",
+					"{'status':200,'body':{'revision':%s,'credentials':{},'files':{},'gateway':{}}}",
 					json_str(json_path(r->pod, "status", "revisions",
 						w->root_ref.name, NULL))));
 	w->observed = observed;

@@ -47,7 +47,7 @@ def a_gateway_without_members_is_ready_and_takes_its_first(world, _):
     )
     assert pod.report("unknown") == {
         "files": report["files"],
-        "gateway": {"sharesCredentials": True, "memoryPercent": 0, "unserved": []},
+        "gateway": {"memoryPercent": 0, "unserved": []},
     }
     assert statuses(gateway, "/a/open", "/a/secured", "/ab/open") == [200, 401, 404]
     assert statuses(gateway, "/a/open", headers={"Content-Length": "101"}) == [413]

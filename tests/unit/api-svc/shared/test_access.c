@@ -115,33 +115,6 @@ static void a_full_gateway_refuses_only_new_consumers(void **state UNUSED)
 	served_says(s, "Stalled", "absent");
 }
 
-static void a_released_pod_keeps_its_files_and_gets_revocations(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = gateway_new(a, true);
-
-	sharing_add_pod(s, "released", true, "{'files':{}}");
-	gateway_reconcile(s, 1);
-	struct json *pod = json_dup(a, served_get(s, KIND_POD, "released"));
-
-	json_set_str(a, json_sub(a, pod, "metadata"), "deletionTimestamp", "2026-01-01T00:00:00Z");
-	store_slot(&s->memory.store, ref_of(pod))->json = pod;
-	consumers_put(s, "keys", 1, 1, "mallory");
-	gateway_reconcile(s, 3);
-	assert_int_equal(packs_count(s, "store_keys.json", "mallory"), 1);
-	assert_int_equal(packs_count(s, "m3_keys.json", "c000"), 0);
-	assert_int_equal(packs_count(s, "_keys.json", ""), 0);
-
-	/* Whichever pack a kubelet fetches first, each member has a file. */
-	memory_delete(&s->memory, KIND_POD, "shop", "released");
-	gateway_reconcile(s, 1);
-	assert_int_equal(packs_count(s, "store_keys.json", ""), 0);
-	assert_in_range(packs_count(s, "_keys.json", "mallory"), 2, 4);
-	sharing_block_reports(true);
-	gateway_reconcile(s, 2);
-	assert_int_equal(packs_count(s, "_keys.json", "mallory"), 1);
-}
-
 static void a_deleted_security_keeps_its_file_even_if_the_packs_are_lost(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -185,7 +158,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(members_share_the_file_of_a_large_security),
 		cmocka_unit_test(a_full_gateway_refuses_only_new_consumers),
-		cmocka_unit_test(a_released_pod_keeps_its_files_and_gets_revocations),
 		cmocka_unit_test(a_deleted_security_keeps_its_file_even_if_the_packs_are_lost),
 		cmocka_unit_test(the_members_of_5000_consumers_fit_into_api_svc),
 	};
