@@ -5,7 +5,7 @@
 #   IMAGES        file with NAME=IMAGE lines (images by digest)
 #   NO_PORTAL     set: without the API portal
 #   NO_BINDER     set: administrators create the services' RoleBindings (docs/rights.md); an upgrade remembers it
-#   NEW_DEFAULTS  set: an upgrade also sets the keys of earlier-defaults/keys.yaml and the Pod Security of builds as in a new installation
+#   NEW_DEFAULTS  set: an upgrade also sets the keys of earlier-defaults/ and the Pod Security of builds as in a new installation
 #   SAMPLE_TOKENS set: the default Security accepts the public sample token. For demos and tests only
 #   DOCKER_REGISTRY, DOCKER_USERNAME, DOCKER_PASSWORD   where gateway images go; default: REGISTRY
 #   DOCKER_PULL_USERNAME, DOCKER_PULL_PASSWORD          a user who can only pull them
@@ -35,7 +35,7 @@ keep_keys() {
 		LIVE=$live awk -v key="  $key:" 'index($0, key) != 1 { print; next } ENVIRON["LIVE"] { print key, ENVIRON["LIVE"] }' "$file" >"$out/kept"
 		mv "$out/kept" "$file"
 		echo "install: $key of ConfigMap $map stays ${live:-unset}; a new installation has $shipped. See docs/security.md#defaults"
-	done < <(awk -F '[ :]+' '/^  name:/ { map = $3 } /^(data:|---)/ { is_key = /^data/; next } is_key { print map, $2 }' "$HERE/earlier-defaults/keys.yaml")
+	done < <(awk -F '[ :]+' 'FNR == 1 { is_key = 0 } /^  name:/ { map = $3 } /^(data:|---)/ { is_key = /^data/; next } is_key { print map, $2 }' "$HERE"/earlier-defaults/{keys,unsafe}.yaml)
 }
 
 # Whether builds may run as root is the administrator's choice.

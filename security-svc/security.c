@@ -79,7 +79,7 @@ static struct check refs_check(const struct world *w, const struct compiled *c)
 		return unresolved_check(w, c->reason, c->problem);
 	if (c->ignored)
 		return check_ok(w->arena, COND_RESOLVED_REFS, REASON_RESOLVED,
-			"the sample certificate in Secret \"%s\" is not trusted, because trustSampleCertificate of ConfigMap controller-config is \"false\"",
+			"the sample certificate in Secret \"%s\" is not trusted, because trustSampleCertificate of ConfigMap controller-config is not \"true\"",
 			c->ignored);
 	return check_ok(w->arena, COND_RESOLVED_REFS, REASON_RESOLVED, "%s", "");
 }

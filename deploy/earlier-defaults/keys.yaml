@@ -14,7 +14,6 @@ data:
   networkPolicies: null
   preserveClientAddress: null
   tenantIsolation: null
-  trustSampleCertificate: null
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -25,4 +24,3 @@ data:
   apiKeyMaxSeconds: null
   httpsOnly: null
   jwtTokenCacheExpiryTime: null
-  verifyHostname: "false"

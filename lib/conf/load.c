@@ -38,7 +38,7 @@ static const struct conf defaults = {
 	.tracing = { .ratio = "0.1", .port = 4318 },
 	.usage_seconds = 5,
 	.portal_usage = true,
-	.trust_sample = true,
+	.verify_hostname = true,
 	.backend_jwt_issuer = "wso2.org/products/am",
 	.backend_jwt_dialect = "http://wso2.org/claims",
 	.backend_jwt_ms = 900000,

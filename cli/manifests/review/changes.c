@@ -1,11 +1,13 @@
 #include "cli/manifests/review/changes.h"
 
+#include "cli/manifests/review/defaults.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/portal.h"
 #include "cli/manifests/review/proxying.h"
 
 void changes_of_installation(struct review *r)
 {
+	defaults_review_sample_certificate(r);
 	portal_review_default_role(r);
 }
 
@@ -16,6 +18,8 @@ void changes_of_security(struct review *r UNUSED, const struct security *s UNUSE
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
 	portal_review_scopes(r, in);
-	if (contract)
-		proxying_review(r, in, contract);
+	if (!contract)
+		return;
+	defaults_review_backends(r, contract);
+	proxying_review(r, in, contract);
 }

@@ -94,8 +94,10 @@ the chart's values, what was inherited, the plain manifest's value, and the rese
     {{- $inherited := include "apim.inherited" (dict "name" $name "resets" (get $keys $name) "defaults" $data "entries" $entries) | fromJson }}
     {{- if $.Values.newDefaults }}
       {{- /* Not builder: Kaniko needs a weaker Pod Security level, and --reuse-values carries newDefaults along. */}}
-      {{- $strict := include "apim.dataOf" (dict "name" $name "text" ($.Files.Get "earlier-defaults/keys.yaml")) | fromJson }}
-      {{- range omit $strict "builder" | keys }}{{ $_ := unset $inherited . }}{{ end }}
+      {{- range list "earlier-defaults/keys.yaml" "earlier-defaults/unsafe.yaml" }}
+        {{- $strict := include "apim.dataOf" (dict "name" $name "text" ($.Files.Get .)) | fromJson }}
+        {{- range omit $strict "builder" | keys }}{{ $_ := unset $inherited . }}{{ end }}
+      {{- end }}
     {{- end }}
     {{- $notes := "" }}
     {{- range $key, $value := $inherited }}

@@ -58,7 +58,8 @@ test_an_overlay_keeps_the_earlier_defaults() {
 	cp -r deploy "$TMP/earlier"
 	echo '{resources: [deploy], components: [deploy/earlier-defaults]}' >"$TMP/earlier/kustomization.yaml"
 	settings() { normalize | jq -S 'map(select(.metadata.name | IN("controller-config", "apim-config")).data)'; }
-	diff <(settings <tests/data/released-configuration.yaml) <(kubectl kustomize "$TMP/earlier" | settings)
+	diff <(settings <tests/data/released-configuration.yaml | jq -S '.[0].trustSampleCertificate = "false" | .[1].verifyHostname = "true"') \
+		<(kubectl kustomize "$TMP/earlier" | settings)
 	fails grep -E '^  name: services$|enforce: baseline' <(kubectl kustomize "$TMP/earlier")
 }
 

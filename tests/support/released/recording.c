@@ -172,6 +172,19 @@ static void resume(struct sim *s, const struct slot *x)
 		controllers_see(s, &c);
 }
 
+/* The recorded APIs use the article's token, so their administrator takes the upgrade page's step
+ * for it. The version is unchanged, as if the release had already seen that edit. */
+static void sample_certificate_trust(struct sim *s)
+{
+	struct slot *x = store_slot(
+		&s->store, (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "controller-config" });
+	struct json *config = json_dup(s->arena, x->json);
+
+	json_set_str(
+		s->arena, json_sub(s->arena, config, "data"), "trustSampleCertificate", "true");
+	x->json = config;
+}
+
 const struct json *recording_load_cluster(struct sim *s, const char *name)
 {
 	const struct json *file = recording_read(s->arena, name);
@@ -192,6 +205,7 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 		read_managers(s->arena, json_get(item, "managers"), &x->managers);
 		s->store.version = v > s->store.version ? v : s->store.version;
 	}
+	sample_certificate_trust(s);
 	for (enum kind kind = KIND_SERVICE; kind <= KIND_JOB; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
 			resume(s, x);

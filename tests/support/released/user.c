@@ -74,7 +74,7 @@ static const char configuration[] =
 	"apiVersion: v1\n"
 	"kind: ConfigMap\n"
 	"metadata: {name: controller-config, namespace: wso2-system}\n"
-	"data: {dockerRegistry: registry.example/gateways}\n"
+	"data: {dockerRegistry: registry.example/gateways, trustSampleCertificate: 'true'}\n"
 	"---\n"
 	"apiVersion: v1\n"
 	"kind: Secret\n"

@@ -25,7 +25,7 @@ static const char portal[] =
 	"  jwksURL: 'https://wso2apim.wso2:9443/oauth2/jwks'}\n";
 
 /* As installed: the Security and the delivered certificate. */
-static struct json *installed(struct arena *a, const char *spec)
+static struct json *unconfigured(struct arena *a, const char *spec)
 {
 	const char *text = test_file(a, "deploy/controller-configs/default_security_cr.yaml", NULL);
 	struct err err = { .msg = "" };
@@ -36,6 +36,18 @@ static struct json *installed(struct arena *a, const char *spec)
 	if (spec)
 		json_set(a, (struct json *)(uintptr_t)json_first(all), "spec",
 			yaml_parse(a, own, strlen(own), NULL, &err));
+	return all;
+}
+
+/* Returns an installation that trusts the sample certificate. */
+static struct json *installed(struct arena *a, const char *spec)
+{
+	struct json *all = unconfigured(a, spec);
+
+	json_add(all,
+		json_format(a,
+			"{'kind':'ConfigMap','metadata':{'namespace':%s,'name':'controller-config'},'data':{'trustSampleCertificate':'true'}}",
+			NS));
 	return all;
 }
 
@@ -195,7 +207,7 @@ static struct json *newly_installed(struct arena *a)
 {
 	const char *text = test_file(a, "deploy/controller-configs/controller_conf.yaml", NULL);
 	struct err err = { .msg = "" };
-	struct json *all = installed(a, NULL);
+	struct json *all = unconfigured(a, NULL);
 
 	json_foreach (map, yaml_parse_all(a, text, strlen(text), &err))
 		if (json_is_object(map))
@@ -215,6 +227,14 @@ static void a_new_installation_trusts_only_the_portal(void **state UNUSED)
 		plan_condition_get(p, COND_RESOLVED_REFS)->message, "trustSampleCertificate"));
 	p = reconciled(a, newly_installed(a), false);
 	assert_string_equal(test_condition(p, COND_READY), "True Ready");
+	assert_string_equal(policy(a, p), "{\"entries\":[],\"type\":\"jwt\"}");
+}
+
+static void an_installation_without_the_key_ignores_the_sample(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct plan *p = reconciled(a, unconfigured(a, NULL), false);
+
 	assert_string_equal(policy(a, p), "{\"entries\":[],\"type\":\"jwt\"}");
 }
 
@@ -242,6 +262,7 @@ int main(void)
 		cmocka_unit_test(a_command_without_an_address_changes_no_gateway),
 		cmocka_unit_test(the_released_conditions_stay_as_they_were),
 		cmocka_unit_test(a_new_installation_trusts_only_the_portal),
+		cmocka_unit_test(an_installation_without_the_key_ignores_the_sample),
 		cmocka_unit_test(a_new_installation_reports_a_missing_certificate_once),
 	};
 

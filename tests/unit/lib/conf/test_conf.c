@@ -25,6 +25,8 @@ static void without_configuration_everything_has_a_default(void **state UNUSED)
 	assert_non_null(
 		strstr(json_text(x.arena, x.conf.backend_metrics), "\"averageUtilization\":50"));
 	assert_int_equal(x.conf.mode, OPERATOR_DEFAULT);
+	assert_true(x.conf.verify_hostname);
+	assert_false(x.conf.trust_sample);
 }
 
 static void historic_keys_are_honoured(void **state UNUSED)
@@ -36,7 +38,7 @@ static void historic_keys_are_honoured(void **state UNUSED)
 		"'readinessProbeInitialDelaySeconds':'8','livenessProbePeriodSeconds':'60','hpaMaxReplicas':'7',"
 		"'hpaTargetAverageUtilizationCPU':'70','operatorMode':'ClusterIP',"
 		"'generatekubernbetesartifactsformgw':'false'}");
-	conf_has(&x, CONF_APIM, "{'httpPort':'8080','verifyHostname':'True','logLevel':'debug'}");
+	conf_has(&x, CONF_APIM, "{'httpPort':'8080','verifyHostname':'False','logLevel':'debug'}");
 	read_conf(&x);
 	assert_int_equal(x.findings.all.n, 0);
 	assert_string_equal(x.conf.gateway.request_cpu, "1000m");
@@ -48,7 +50,7 @@ static void historic_keys_are_honoured(void **state UNUSED)
 	assert_int_equal(x.conf.mode, OPERATOR_CLUSTER_IP);
 	assert_false(x.conf.deploy);
 	assert_int_equal(x.conf.http_port, 8080);
-	assert_true(x.conf.verify_hostname);
+	assert_false(x.conf.verify_hostname);
 	assert_string_equal(x.conf.log_level, "DEBUG");
 	assert_non_null(strstr(json_text(x.arena, x.conf.metrics), "\"averageUtilization\":70"));
 }

@@ -20,7 +20,7 @@ static void every_key_keeps_its_last_valid_value(void **state UNUSED)
 	conf_has(&x, CONF_CONTROLLER,
 		"{'operatorMode':'clusterIP','hpaMaxReplicas':'7','kanikoImg':'my/kaniko:1',"
 		"'resourceLimitMemory':'256Mi','imagePushSecretName':'push','dockerRegistry':'registry.example/g'}");
-	conf_has(&x, CONF_APIM, "{'verifyHostname':'true','logLevel':'WARN','jwtAudience':'a'}");
+	conf_has(&x, CONF_APIM, "{'verifyHostname':'false','logLevel':'WARN','jwtAudience':'a'}");
 	conf_has(&x, CONF_MOUNTS, "{'mgwSecrets':'[{name: a, mountLocation: /a}]'}");
 	remember(&x);
 	conf_has(&x, CONF_CONTROLLER,
@@ -36,7 +36,7 @@ static void every_key_keeps_its_last_valid_value(void **state UNUSED)
 		assert_string_equal(x.conf.gateway.limit_memory, "256Mi");
 		assert_string_equal(x.conf.registry.secret, "push");
 		assert_string_equal(x.conf.registry.repository, "registry.example/g");
-		assert_true(x.conf.verify_hostname);
+		assert_false(x.conf.verify_hostname);
 		assert_string_equal(x.conf.log_level, "WARN");
 		assert_int_equal(x.conf.backend_jwt_audience.n, 1);
 		assert_int_equal(x.conf.mounts.n, 1);

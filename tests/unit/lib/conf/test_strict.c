@@ -83,8 +83,12 @@ static void an_upgraded_installation_gets_a_notice(void **state UNUSED)
 		"imagesWithCredentials", "httpsOnly", "verifyHostname", "apiKeyMaxSeconds",
 		"jwtTokenCacheExpiryTime" };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *text =
-		json_get_str(conf_report(a, &(struct conf_input){ 0 }), "SecureDefaults");
+	const struct conf_input in = {
+		.objects[CONF_CONTROLLER] =
+			json_format(a, "{'data':{'trustSampleCertificate':'true'}}"),
+		.objects[CONF_APIM] = json_format(a, "{'data':{'verifyHostname':'false'}}"),
+	};
+	const char *text = json_get_str(conf_report(a, &in), "SecureDefaults");
 
 	assert_true(str_starts(text, "False\n"));
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
