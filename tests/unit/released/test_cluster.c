@@ -135,6 +135,24 @@ static const struct json *entry_find(struct sim *s, struct ref ref, const char *
 	return found;
 }
 
+/* A rollback needs the entries of the history, with their documents and the groups of scopes. */
+static void history_is_kept(struct sim *s, const struct json *was, const struct json *is)
+{
+	static const char *const members[] = { "ref", "documents", "scopeGroups" };
+
+	json_foreach (entry, json_path(was, "status", "history", NULL)) {
+		const struct json *kept = NULL;
+
+		json_foreach (candidate, json_path(is, "status", "history", NULL))
+			if (json_equal(json_get(candidate, "digest"), json_get(entry, "digest")))
+				kept = candidate;
+		for (size_t i = 0; i < ARRAY_LEN(members); i++)
+			if (json_get(entry, members[i]))
+				is_the_same(s, ref_of(was), members[i], json_get(entry, members[i]),
+					json_get(kept, members[i]));
+	}
+}
+
 /* Each API is reached as before, and lets in the same callers. An image names the operator's
  * version, so each is built and rolled out once. */
 static void gateways_are_taken_over(struct sim *s, const struct json *file)
@@ -144,8 +162,10 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 		struct ref ref = ref_of(was);
 		const struct json *is = store_get(&s->store, ref);
 
-		if (ref.kind == KIND_API)
+		if (ref.kind == KIND_API) {
 			assert_int_equal(rollouts(s, ref.name), is_member(was) ? 0 : 1);
+			history_is_kept(s, was, is);
+		}
 		if (ref.kind == KIND_SHARED_GATEWAY)
 			assert_in_range(rollouts(s, ref.name), 0, 1);
 		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA || ref.kind == KIND_INGRESS ||
@@ -287,6 +307,13 @@ static bool is_first_about_its_object(const struct json *message)
 	return false;
 }
 
+/* The report about the configuration changes, because verifyHostname has a new default. */
+static bool wake_is_for_the_report(const struct json *wake)
+{
+	return json_len(json_get(wake, "moved")) == 1 &&
+	       str_eq(json_get_str(wake, "cause"), "ConfigMap operator-status changed");
+}
+
 /* The watcher understands what statuses recorded of inputs and children: an API is woken because of
  * the upgrade alone. Later wakes follow from what its reconcile changed. */
 static void nothing_differs_from_what_statuses_record(void **state)
@@ -299,7 +326,8 @@ static void nothing_differs_from_what_statuses_record(void **state)
 	json_foreach (m, recording.messages)
 		if (is_first_about_its_object(m) &&
 			!str_starts(json_get_str(m, "subject"), "job.") &&
-			json_len(json_path(m, "wake", "moved", NULL)) > 0)
+			json_len(json_path(m, "wake", "moved", NULL)) > 0 &&
+			!wake_is_for_the_report(json_get(m, "wake")))
 			fail_msg("%s: %s", json_get_str(m, "subject"),
 				json_get_str(json_get(m, "wake"), "cause"));
 }

@@ -2,6 +2,7 @@
  *
  * tests/released/<version>/portal.json has the objects, the totals of usage, and requests with
  * their responses. A response may have gained members. */
+#include <fnmatch.h>
 #include <glob.h>
 
 #include "gateway/core/auth/revoked.h"
@@ -24,9 +25,9 @@
 #include "portal/server/routes.h"
 #include "portal/usage/month.h"
 #include "tests/support/gateway/gateway.h"
+#include "tests/support/live.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
-#include "tests/support/live.h"
 #include "tests/unit/portal/stored.h"
 
 struct replay {
@@ -217,9 +218,9 @@ static void dialog_check(struct replay *r, const struct json *dialog)
 	if (str_eq(json_get_str(dialog, "path"), "/gateway/live"))
 		first_live_list_check(r, json_str(expected));
 	else if (response.status != json_get_int(dialog, "status", 0) ||
-		!(json_str(expected)
-				? csv_matches(text, json_str(expected))
-				: json_includes(json_parse(a, text, strlen(text), &err), expected)))
+		 !(json_str(expected) ? csv_matches(text, json_str(expected))
+				      : json_includes(
+						json_parse(a, text, strlen(text), &err), expected)))
 		fail_msg("%s: the response was\n%s\nand is now %d\n%s",
 			json_get_str(dialog, "name"), json_text(a, expected), response.status,
 			text);
@@ -294,11 +295,20 @@ static void document_put(struct replay *r, const char *ns, const char *name, con
 	migrate(r);
 }
 
+/* Returns whether the live list lets an API's gateway accept the client's credentials from before
+ * the join of the import "Payroll". */
+static bool payroll_is_bound(struct replay *r, const char *api, const char *client)
+{
+	const char *text = live_list_get(r);
+	const struct revoked *live = revoked_read_live(r->arena, text, strlen(text), api);
+
+	return revoked_is_bound(
+		live, r->arena, client, revoked_document(live, "/payroll/v1").key.text);
+}
+
 static void office_check(void *arg, const struct application *app)
 {
 	struct replay *r = arg;
-	const char *text = live_list_get(r);
-	const struct revoked *live = revoked_read_live(r->arena, text, strlen(text), "default/payroll");
 	const char *client = client_id(r->arena, app->id, KEY_PRODUCTION);
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
@@ -306,7 +316,8 @@ static void office_check(void *arg, const struct application *app)
 
 		str_addf(&r->subscriptions, "%s %s %s\n", e->title, e->gateway, s->status);
 	}
-	assert_true(revoked_is_bound(live, r->arena, client, revoked_document(live, "/payroll/v1").key.text));
+	assert_true(payroll_is_bound(r, "default/payroll", client));
+	assert_false(payroll_is_bound(r, "prod/payroll", client));
 }
 
 static void migration_stores_the_matches_of_a_release(void **state UNUSED)

@@ -58,6 +58,18 @@ static void a_full_cookie_loses_its_oldest_pin(void **state UNUSED)
 	assert_null(pins_find(&pins, 5));
 }
 
+/* Browsers keep such a cookie across an upgrade. */
+static void a_released_cookie_names_the_same_backend(void **state UNUSED)
+{
+	const char *urls[] = { "http://a", "http://b" };
+	const struct contract_endpoint e = { .urls = urls, .n_urls = 2 };
+	struct pins pins = { 0 };
+
+	pins_parse(span_of("00000001306f1a8b00000002"), &pins);
+	assert_int_equal(pins.n, 1);
+	assert_int_equal(affinity_pinned_target(&e, pins_find(&pins, 1), 0), 1);
+}
+
 static void only_pins_are_copied_from_a_cookie(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -89,6 +101,7 @@ int main(void)
 			a_higher_weight_moves_its_share_of_callers_only_towards_the_canary),
 		cmocka_unit_test(an_excluded_target_moves_only_its_own_callers),
 		cmocka_unit_test(a_full_cookie_loses_its_oldest_pin),
+		cmocka_unit_test(a_released_cookie_names_the_same_backend),
 		cmocka_unit_test(only_pins_are_copied_from_a_cookie),
 		cmocka_unit_test(the_cookies_path_is_the_encoded_base_path),
 	};
