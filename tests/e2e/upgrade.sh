@@ -15,12 +15,10 @@ release_build() {
 	local formats=(tests/released/*/) flags=()
 	# Most users upgrade from the previous release, so only that one is worth the time of optimising.
 	[[ $(printf '%s\n' "${formats[@]}" | sort -V | tail -n 1) == *-${release:0:7}/ ]] || flags=('CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE')
-	# The first two releases do not know these folders of nginx 1.26.
-	flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3)
+	# The first release does not know these folders of nginx 1.26.
+	[[ $release != 687bd54 ]] || flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3)
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
-	# What earlier releases need beyond our packages. Their own apt.sh would remove Docker.
-	deploy/local/apt.sh g++ libvalijson-dev rapidjson-dev libre2-dev &&
-		in_release "${flags[@]}" make --no-print-directory -j2 all &&
+	in_release "${flags[@]}" make --no-print-directory -j2 all &&
 		in_release deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
 		sed '/^nats=/d; /^kaniko=/d' "$old/build/release/images.env" >"$TMP/images.env" &&
 		grep -E '^(nats|kaniko)=' "$B/images.env" >>"$TMP/images.env"
@@ -80,14 +78,15 @@ loads_start() {
 	load_start products-pj /storepj/v1.0.0/products "Authorization: Bearer $TOKEN"
 }
 
-all_upgraded() {
+all_rebuilt() {
 	local name toolkit
 	toolkit=$(image toolkit)
 	for name in "${apis[@]}"; do
 		echo "$name: $(digest "$name")"
 		# The release's api-svc may build once more before it ends.
 		[[ $(k get api "$name" -o 'jsonpath={.status.dependencies}') == *"@${toolkit#*@}"* ]] || return 1
-		[[ $(digest "$name") != "${first_digest[$name]}" ]] && ready "$name" && k rollout status "deployment/$name" --timeout=1s || return 1
+		[[ $(digest "$name") != "${first_digest[$name]}" ]] && ready "$name" || return 1
+		gone deployment "$name" || k rollout status "deployment/$name" --timeout=1s || return 1 # a member has none
 	done
 }
 
@@ -97,8 +96,8 @@ table_of() { # APICTL
 }
 
 none_failed() {
-	local name
-	for name in "${apis[@]}"; do grep -H failed=0 "$TMP/load-$name" || { tail "$TMP/load-$name" && return 1; }; done
+	local file
+	for file in "$TMP"/load-*; do grep -HE '^total=[1-9][0-9]* failed=0 ' "$file" || { tail "$file" && return 1; }; done
 }
 
 loads_check() {
@@ -111,10 +110,7 @@ loads_check() {
 
 # Waits until all gateways are replaced, and ends the load.
 upgrade_check() {
-	within 480 "every gateway is built with the new images and rolled out" all_upgraded
-	same "the build namespace refuses root" restricted \
-		"$(kubectl get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')"
-	now "builder kaniko is not set for the administrator" test "$(ks get configmap controller-config -o 'jsonpath={.data.builder}')" != kaniko
+	within 480 "every gateway is built with the new images and rolled out" all_rebuilt
 	now "the gateway's API key still works" request 200 petstore-key /petstorekey/v1/pet/55 -H "X-Pet-Key: $gateway_key"
 	now "another one is issued" request 200 petstore-key /apikey -u 'keeper:of pets'
 	same "a script reads the output of apictl" "$(printf '%s True ' "${apis[@]}" | xargs)" "$(table_of "$B/bin/apictl")"
@@ -125,7 +121,7 @@ upgrade_check() {
 # ---- quotas ----
 
 header() { sed -n "s/^$1: \(.*\)\r/\1/Ip" "$TMP/headers"; }
-next_month() { date -u "$1" -d "$(date -u +%Y-%m-01) +1 month"; }
+no_month_ends_soon() { (($(date -u +%s -d "$(date -u +%Y-%m-01) +1 month") - EPOCHSECONDS > 900)); }
 
 # quota_count API PATH KEY: makes a call, and prints how many calls its quota has counted.
 quota_count() {

@@ -20,7 +20,6 @@ class Gateway:
         self.ns, self.name = ns, name
         self.token = self.connection = self.edition = None
         self.passed, self.failures = 0, []
-        self.is_stopped = False
 
     def connect(self, address):
         self.connection = http.client.HTTPSConnection(address, 9095, timeout=TIMEOUT_S, context=TLS)

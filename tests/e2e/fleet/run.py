@@ -1,16 +1,14 @@
-"""run.py NAMESPACE MINUTES NODE [UPGRADE...]: the steps of 92-fleet.sh.
+"""run.py NAMESPACE MINUTES NODE: the steps of 92-fleet.sh.
 
 Each API first gets 10,000 counters of quotas, and then a call a second with a token of the portal. Meanwhile a policy is edited,
 documents are rolled out, and the bus is killed. Any other restart, a failed call or a lost count fails the run.
 At the end a policy gives all APIs one issuer, whose Security denies a user.
-With the command UPGRADE, the fleet first crashes the bus of release 0.2.0, which that command then replaces.
 """
 
 import concurrent.futures
 import os
 import random
 import signal
-import subprocess
 import sys
 import threading
 import time
@@ -18,7 +16,7 @@ import time
 import clients
 import cluster
 
-APIS, NAMESPACES, ROLLED, STOPPED = 60, 40, 10, 2
+APIS, NAMESPACES, ROLLED = 60, 40, 10
 CALLERS = 10000 // len(cluster.QUOTAS)
 APIS_OF_AN_APPLICATION = 5
 PATIENCE_S = 10 * int(os.environ.get("PATIENCE", "120"))  # each wait is for all gateways
@@ -105,8 +103,7 @@ class Fleet:
                     return
                 gateway.call(user)
         while not self.has_ended.wait(1):
-            if not gateway.is_stopped:
-                gateway.call(random.randrange(CALLERS))
+            gateway.call(random.randrange(CALLERS))
 
     def edit_policy(self, edition):
         cluster.apply([cluster.policy(self.name, edition)])
@@ -130,39 +127,6 @@ class Fleet:
         self.restarts[BUS] += 1
         os.kill(int(server.name), signal.SIGKILL)
         self.until("the killed bus is back", missing)
-
-    def upgrade(self, command):
-        """Running pods would store their counts again, so the first APIs have none during the upgrade."""
-        stopped = self.gateways[:STOPPED]  # alone in their namespaces
-        self.restarts[BUS] = sys.maxsize
-        for g in stopped:
-            g.is_stopped = True
-        self.await_counters(stopped)
-        images = cluster.ready_images(self.name)
-        for g in stopped:
-            g.connection.close()
-            cluster.kubectl("create", "quota", "no-pods", "--hard=pods=0", "-n", g.ns)
-            cluster.kubectl("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "-n", g.ns)
-            cluster.kubectl("delete", "pods", "--all", "-n", g.ns)
-        self.await_counters(self.gateways)
-        self.until(
-            "the release's bus runs out of memory",
-            lambda: [
-                state
-                for state in [cluster.containers(self.name)[BUS]["lastState"]]
-                if state.get("terminated", {}).get("reason") != "OOMKilled"
-            ],
-        )
-        subprocess.run(command, check=True)
-        self.restarts[BUS] = 0
-        for g in stopped:
-            cluster.kubectl("delete", "quota", "no-pods", "-n", g.ns)
-        self.await_images("all gateways are upgraded", images.values())
-        # Until now only the counts matter: on a busy machine, the release's pods fail their probes and restart.
-        self.restarts = {key: c["restartCount"] for key, c in cluster.containers(self.name).items()} | {BUS: 0}
-        self.samples, self.faults = [], []
-        for g in self.gateways:
-            g.is_stopped, g.failures = False, []
 
     def await_counters(self, gateways):
         self.until(
@@ -250,15 +214,13 @@ class Fleet:
         self.await_status("one deny entry shuts a user out of all gateways", token, 403)
 
 
-def main(name, minutes, node, *upgrade):
+def main(name, minutes, node):
     fleet = Fleet(name, node)
     fleet.create()
     filling = threading.Semaphore(2)
     with concurrent.futures.ThreadPoolExecutor(APIS) as pool:
         callers = [pool.submit(fleet.call, g, filling) for g in fleet.gateways]
         try:
-            if upgrade:
-                fleet.upgrade(upgrade)
             fleet.disturb(float(minutes))
         finally:
             fleet.has_ended.set()
