@@ -10,7 +10,7 @@ rules:
     resources: [apis, targetendpoints, securities, ratelimitings, sharedgateways]
     verbs: [get, list, watch]
 ---
-# Publishes APIs, and reads no Secret. Enough for apictl add, update, wait and rollback.
+# Publishes APIs, and reads no Secret. Enough for apictl add, update, wait, promote and rollback.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: apim-author}
