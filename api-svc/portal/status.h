@@ -12,8 +12,8 @@ struct vec;
 
 void portal_status_need(const struct inputs *in, struct needs *n);
 
-/* Sets the status from the specs (struct json *) of the PortalAPIs. This does nothing under a
- * portal of an earlier release, whose overrides are unknown. */
+/* Sets the status from the specs (struct json *) of the PortalAPIs. This does nothing until a
+ * portal has announced where it reports its overrides. */
 void portal_status_set(struct plan *p, const struct inputs *in, const struct vec *specs);
 
 #endif

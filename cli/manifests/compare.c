@@ -135,7 +135,7 @@ static const struct json *callers_sum(
 	return sums;
 }
 
-/* Names the period that the usage covers. Earlier portals do not report it, and read 30 days. */
+/* Names the period that the usage covers. */
 static const char *period_text(struct arena *a, const struct json *usage)
 {
 	const int days = (int)json_get_int(usage, "days", 30);

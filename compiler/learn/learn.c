@@ -487,7 +487,7 @@ bool learner_read(struct learner *l, const struct json *line)
 		(json_get(line, "violations") || json_get(line, "response_violations")))
 		note_add(l->a, &l->violations,
 			(struct proposal){
-				.text = "the log has no causes; the gateway's image must be of version 0.2.0 or later" });
+				.text = "some log lines were too long to list their causes" });
 	/* Learn from a request only if the backend accepted it, and from a response only if the
 	 * backend sent it. */
 	json_foreach (cause, json_get(line, "causes"))

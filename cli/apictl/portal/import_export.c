@@ -147,7 +147,7 @@ static bool download(struct portal *portal, const struct args *args, struct port
 	return portal_send(portal, &q, ret, err);
 }
 
-/* Fails if several APIs share this name and version, because an older portal might export the wrong
+/* Fails if several APIs share this name and version, because the portal might export the wrong
  * one. */
 static bool name_check_unique(struct portal *portal, const struct json *api, struct err *err)
 {

@@ -60,7 +60,7 @@ static struct introspection validate(struct scene *s, const char *token,
 	return i;
 }
 
-/* Asks as an older image does, which does not know the portal's header. */
+/* Asks as a gateway of WSO2 does, which does not know the portal's header. */
 static struct introspection ask_about(
 	struct scene *s, const char *token, const struct contract_operation *operation)
 {
