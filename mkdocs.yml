@@ -3,7 +3,6 @@ site_name: apim-operator
 site_dir: build/site
 strict: true
 exclude_docs: /adr/
-not_in_nav: /how-to/upgrade/ # the upgrade page lists them
 hooks: [hack/site/hooks.py]
 validation: {omitted_files: warn, absolute_links: warn, unrecognized_links: warn, anchors: warn}
 use_directory_urls: false # the site needs no web server
