@@ -39,7 +39,7 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 		[TENANTS_ALLOWED] = "allowed" };
 	const char *bound = "";
 
-	if (f->type == FIELD_INT && f->min >= 0 && !(f->flags & FIELD_SETTING))
+	if (f->type == FIELD_INT && f->min >= 0 && f->max > 0)
 		bound = f->max < INT32_MAX ? arena_printf(a, ", %d to %d", (int)f->min, (int)f->max)
 					   : arena_printf(a, ", from %d", (int)f->min);
 	json_set(a, rows, arena_printf(a, "%s%s", prefix, f->key),
