@@ -4,8 +4,8 @@
 #include "cli/apictl/cluster/publish.h"
 #include "cli/apictl/cluster/view.h"
 #include "cli/apictl/cluster/wait.h"
+#include "cli/apictl/release/outcome.h"
 #include "cli/apictl/release/promotion.h"
-#include "cli/apictl/release/verdict.h"
 #include "cli/manifests/declared.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -144,7 +144,7 @@ static bool trial_run(struct cli *cli, const struct args *args, const struct pro
 		return false;
 	if (!publish_object(cli, patch, p->target, err))
 		return false;
-	if (!verdict_await(cli, args, verdict_is_final, ret, err))
+	if (!outcome_await(cli, args, outcome_is_final, ret, err))
 		return err_wrap(err, "the promotion has begun; run the command again to finish it");
 	return json_equal(*ret, json_merge_patch(cli->arena, *ret, patch)) ||
 	       err_set(err, ERR_CONFLICT,
@@ -161,14 +161,14 @@ static bool promotion_carry_out(
 
 	if (!trial_run(cli, args, p, &api, err))
 		return false;
-	if (verdict_is_refused(api)) {
+	if (outcome_is_refused(api)) {
 		if (!api_finish(cli, p, api, promotion_undo_patch(a, p), err))
 			return err_wrap(err, "%s is refused, and could not be undone", subject);
-		return verdict_fail(cli, api, "refused",
+		return outcome_fail(cli, api, "refused",
 			arena_printf(a, "%s is refused, and was undone", subject), err);
 	}
-	if (!verdict_is_served(api))
-		return verdict_fail(cli, api, "timeout",
+	if (!outcome_is_served(api))
+		return outcome_fail(cli, api, "timeout",
 			arena_printf(
 				a, "%s continues; run the command again to finish it", subject),
 			err);

@@ -4,7 +4,7 @@
 
 #include "cli/apictl/cluster/freshness.h"
 #include "cli/apictl/cluster/publish.h"
-#include "cli/apictl/release/verdict.h"
+#include "cli/apictl/release/outcome.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
@@ -187,8 +187,8 @@ static bool source_check(struct cli *source, const struct json *api, struct err 
 
 	if (!freshness_check(source, api, &fresh, err))
 		return false;
-	if (fresh.unseen.kind == KIND_NONE && verdict_is_served(api) &&
-		!verdict_has_condition(api, COND_STALLED, "True"))
+	if (fresh.unseen.kind == KIND_NONE && outcome_is_served(api) &&
+		!outcome_has_condition(api, COND_STALLED, "True"))
 		return true;
 	return err_set(err, ERR_INVALID,
 		"api \"%s\" in namespace \"%s\" changed while it was read; run the command again",

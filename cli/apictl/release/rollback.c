@@ -6,7 +6,7 @@
 #include "cli/apictl/cli/table.h"
 #include "cli/apictl/cluster/publish.h"
 #include "cli/apictl/cluster/view.h"
-#include "cli/apictl/release/verdict.h"
+#include "cli/apictl/release/outcome.h"
 #include "cli/manifests/declared.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
@@ -58,22 +58,22 @@ static const char *pinned_digest(const struct json *api)
 /* A rollback needs no build, so only invalid or missing inputs keep Built from being true. */
 static bool rollback_is_refused(const struct json *api)
 {
-	const bool rollout_has_failed = verdict_has_condition(api, COND_PROGRAMMED, "False") &&
-					verdict_has_condition(api, COND_STALLED, "True");
+	const bool rollout_has_failed = outcome_has_condition(api, COND_PROGRAMMED, "False") &&
+					outcome_has_condition(api, COND_STALLED, "True");
 
-	return verdict_is_current(api) &&
-	       (!verdict_has_condition(api, COND_BUILT, "True") || rollout_has_failed);
+	return outcome_is_current(api) &&
+	       (!outcome_has_condition(api, COND_BUILT, "True") || rollout_has_failed);
 }
 
 static bool rollback_is_decided(const struct json *api)
 {
-	return verdict_is_served(api) || rollback_is_refused(api);
+	return outcome_is_served(api) || rollback_is_refused(api);
 }
 
 static bool rollback_fail(struct cli *cli, const struct json *api, const char *state,
 	const char *outcome, struct err *err)
 {
-	return verdict_fail(cli, api, state,
+	return outcome_fail(cli, api, state,
 		arena_printf(
 			cli->arena, "the rollback of api \"%s\" %s", ref_of(api).name, outcome),
 		err);
@@ -93,10 +93,10 @@ static const struct json *rollback_target(const struct json *api)
 		return pinned ? pinned : json_first(json_path(api, "status", "history", NULL));
 	/* An unfinished rollback is tried again. */
 	for (const struct json *entry = running; entry; entry = json_next(entry))
-		if (entry == pinned && !verdict_is_served(api))
+		if (entry == pinned && !outcome_is_served(api))
 			return pinned;
 	/* If the last edit was refused or is still building, the running image predates it. */
-	return pinned || verdict_has_condition(api, COND_BUILT, "True") ? json_next(running)
+	return pinned || outcome_has_condition(api, COND_BUILT, "True") ? json_next(running)
 									: running;
 }
 
@@ -180,7 +180,7 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 
 	if (!set_rollback(cli, before, digest, err))
 		return false;
-	if (!verdict_await(cli, args, rollback_is_decided, &api, err))
+	if (!outcome_await(cli, args, rollback_is_decided, &api, err))
 		return err_wrap(err, "spec.rollbackTo is set, but its result is not known");
 	if (!str_eq(pinned_digest(api), digest))
 		return err_set(err, ERR_CONFLICT,
@@ -195,7 +195,7 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 	}
 	cli_record(cli, ref_of(api), "configured");
 	*ret_warnings = warnings_of(api);
-	return verdict_is_served(api) ||
+	return outcome_is_served(api) ||
 	       rollback_fail(cli, api, "timeout",
 		       "is not finished, and spec.rollbackTo remains set", err);
 }
@@ -205,14 +205,14 @@ static bool end_await(struct cli *cli, const struct args *args, struct err *err)
 {
 	const struct json *api = NULL;
 
-	if (!verdict_await(cli, args, verdict_is_final, &api, err))
+	if (!outcome_await(cli, args, outcome_is_final, &api, err))
 		return err_wrap(err, "spec.rollbackTo is removed, but the result is not known");
 	if (!str_empty(pinned_digest(api)))
 		return err_set(err, ERR_CONFLICT,
 			"spec.rollbackTo of api \"%s\" was set again by someone else; if a GitOps tool manages the API, remove the field in git",
 			args->name);
-	return verdict_is_served(api) ||
-	       rollback_fail(cli, api, verdict_is_refused(api) ? "refused" : "timeout",
+	return outcome_is_served(api) ||
+	       rollback_fail(cli, api, outcome_is_refused(api) ? "refused" : "timeout",
 		       "has ended, but the current documents are not served", err);
 }
 
@@ -256,9 +256,9 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 		return rollback_end(cli, args, api, err);
 	/* The target depends on the status, which may still describe a refused rollback. */
 	if (!args->to && json_path(api, "status", "history", NULL)) {
-		if (!verdict_await(cli, args, verdict_is_current, &api, err))
+		if (!outcome_await(cli, args, outcome_is_current, &api, err))
 			return false;
-		if (!verdict_is_current(api))
+		if (!outcome_is_current(api))
 			return rollback_fail(cli, api, "timeout", "was not started", err);
 	}
 	const struct json *entry =

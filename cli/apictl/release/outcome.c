@@ -1,4 +1,4 @@
-#include "cli/apictl/release/verdict.h"
+#include "cli/apictl/release/outcome.h"
 
 #include <time.h>
 
@@ -10,40 +10,40 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
-bool verdict_has_condition(const struct json *api, const char *type, const char *status)
+bool outcome_has_condition(const struct json *api, const char *type, const char *status)
 {
 	return str_eq(json_get_str(api_condition(api, type), "status"), status);
 }
 
-bool verdict_is_current(const struct json *api)
+bool outcome_is_current(const struct json *api)
 {
 	return json_get_int(json_get(api, "status"), "observedGeneration", 0) >=
 	       meta_generation(api);
 }
 
-bool verdict_is_served(const struct json *api)
+bool outcome_is_served(const struct json *api)
 {
-	return verdict_is_current(api) && verdict_has_condition(api, COND_BUILT, "True") &&
-	       verdict_has_condition(api, COND_PROGRAMMED, "True");
+	return outcome_is_current(api) && outcome_has_condition(api, COND_BUILT, "True") &&
+	       outcome_has_condition(api, COND_PROGRAMMED, "True");
 }
 
 /* The documents may need a build, so Built can be pending without a refusal. */
-bool verdict_is_refused(const struct json *api)
+bool outcome_is_refused(const struct json *api)
 {
 	const bool is_blocked =
 		str_eq(json_get_str(api_condition(api, COND_BUILT), "reason"), REASON_BLOCKED);
 
-	return verdict_is_current(api) && verdict_has_condition(api, COND_STALLED, "True") &&
-	       (is_blocked || verdict_has_condition(api, COND_BUILT, "False") ||
-		       verdict_has_condition(api, COND_PROGRAMMED, "False"));
+	return outcome_is_current(api) && outcome_has_condition(api, COND_STALLED, "True") &&
+	       (is_blocked || outcome_has_condition(api, COND_BUILT, "False") ||
+		       outcome_has_condition(api, COND_PROGRAMMED, "False"));
 }
 
-bool verdict_is_final(const struct json *api)
+bool outcome_is_final(const struct json *api)
 {
-	return verdict_is_served(api) || verdict_is_refused(api);
+	return outcome_is_served(api) || outcome_is_refused(api);
 }
 
-bool verdict_await(struct cli *cli, const struct args *args,
+bool outcome_await(struct cli *cli, const struct args *args,
 	bool (*is_done)(const struct json *api), const struct json **ret, struct err *err)
 {
 	const time_t end = time(NULL) + (args->timeout < 0 ? WAIT_DEFAULT_S : args->timeout);
@@ -64,10 +64,10 @@ bool verdict_await(struct cli *cli, const struct args *args,
 	}
 }
 
-bool verdict_fail(struct cli *cli, const struct json *api, const char *state, const char *summary,
+bool outcome_fail(struct cli *cli, const struct json *api, const char *state, const char *summary,
 	struct err *err)
 {
-	const struct json *ready = verdict_is_current(api) ? api_condition(api, COND_READY) : NULL;
+	const struct json *ready = outcome_is_current(api) ? api_condition(api, COND_READY) : NULL;
 	const char *reason = ready ? json_get_str(ready, "reason") : "NotReconciled";
 	const char *message =
 		ready ? json_get_str(ready, "message")
