@@ -203,13 +203,25 @@ static void check_balancer_ranges(struct inputs *in)
 				keys[i]);
 }
 
-static void check_image(struct inputs *in)
+static void image_refuse_if_unlisted(struct inputs *in, const char *field)
 {
 	if (in->no_credentials)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
-			"spec.image: tenantIsolation refuses %s; ask the operator's administrator to add its "
+			"%s: tenantIsolation refuses %s; ask the operator's administrator to add its "
 			"repository to imagesWithCredentials in ConfigMap controller-config, or remove spec.image",
-			in->api.image);
+			field, in->api.image);
+}
+
+static void check_image(struct inputs *in)
+{
+	if (!in->api.rollback_to)
+		image_refuse_if_unlisted(in, "spec.image");
+}
+
+/* A rollback may return to a promoted image, whose repository is no longer permitted. */
+static void check_rollback(struct inputs *in)
+{
+	image_refuse_if_unlisted(in, "spec.rollbackTo");
 }
 
 /* ---- checks for each field of the API ---- */
@@ -224,6 +236,7 @@ static const struct field_check {
 	{ "definition.fromService", check_document_passwords },
 	{ "environmentVariables", check_variables },
 	{ "image", check_image },
+	{ "rollbackTo", check_rollback },
 	/* expose/claims.c checks hosts, because a refused host must not hold back the gateway. */
 	{ "ingressHostname", NULL },
 	{ "httpRoute.hostnames", NULL },

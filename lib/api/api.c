@@ -109,7 +109,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
 	SPEC_UNUSED("imageStageVersion", FIELD_INT),
-	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
 	SPEC_FIELD("override", api.override, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("ingressHostname", api.ingress_hostname, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING),
