@@ -172,17 +172,13 @@ static void resume(struct sim *s, const struct slot *x)
 		controllers_see(s, &c);
 }
 
-/* The recorded APIs use the article's token, so their administrator takes the upgrade page's step
- * for it. The version is unchanged, as if the release had already seen that edit. */
-static void sample_certificate_trust(struct sim *s)
+struct json *recording_object(struct arena *a, const struct json *item)
 {
-	struct slot *x = store_slot(
-		&s->store, (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "controller-config" });
-	struct json *config = json_dup(s->arena, x->json);
+	struct json *object = json_dup(a, json_get(item, "object"));
 
-	json_set_str(
-		s->arena, json_sub(s->arena, config, "data"), "trustSampleCertificate", "true");
-	x->json = config;
+	if (ref_eq(ref_of(object), (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "controller-config" }))
+		json_set_str(a, json_sub(a, object, "data"), "trustSampleCertificate", "true");
+	return object;
 }
 
 const struct json *recording_load_cluster(struct sim *s, const char *name)
@@ -196,7 +192,7 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 	json_foreach (image, json_get(file, "images"))
 		vec_add(s->arena, &s->images, arena_dup(s->arena, json_str(image)));
 	json_foreach (item, json_get(file, "objects")) {
-		const struct json *object = json_get(item, "object");
+		const struct json *object = recording_object(s->arena, item);
 		struct slot *x = store_slot(&s->store, ref_of(object));
 		int64_t v = strtoll(meta_version(object), NULL, 10);
 
@@ -205,7 +201,6 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 		read_managers(s->arena, json_get(item, "managers"), &x->managers);
 		s->store.version = v > s->store.version ? v : s->store.version;
 	}
-	sample_certificate_trust(s);
 	for (enum kind kind = KIND_SERVICE; kind <= KIND_JOB; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
 			resume(s, x);

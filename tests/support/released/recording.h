@@ -25,6 +25,10 @@ void recording_add_lines(struct str *s, struct arena *a, const struct json *list
 const char *recording_cluster_text(struct sim *s);
 void recording_write(struct arena *a, const char *name, const char *text);
 const struct json *recording_read(struct arena *a, const char *name);
+/* Returns a copy of a recorded item's object. The recorded APIs use the article's token, so the
+ * configuration gets the upgrade page's step for it, as if the release had already seen that edit.
+ */
+struct json *recording_object(struct arena *a, const struct json *item);
 const struct json *recording_load_cluster(struct sim *s, const char *name);
 struct json *recording_message_json(struct arena *a, const void *data, size_t n);
 

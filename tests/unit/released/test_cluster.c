@@ -483,7 +483,7 @@ static void every_object_is_reconciled(void **state)
 static void apply_again(struct sim *s, bool securities)
 {
 	json_foreach (item, json_get(recording_read(s->arena, "settled.json"), "objects")) {
-		struct json *object = json_dup(s->arena, json_get(item, "object"));
+		struct json *object = recording_object(s->arena, item);
 
 		if (meta_label(object, LABEL_MANAGED_BY) ||
 			(ref_of(object).kind == KIND_SECURITY) != securities)
