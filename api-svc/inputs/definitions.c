@@ -333,10 +333,14 @@ const char *definitions_find_lost_guards(
 
 	toolkit_find_lost_guards(a,
 		&(struct toolkit_inputs){ .documents = overlays_fit ? old->documents : &plain,
+			.securities = in->securities,
+			.n_securities = in->n_securities,
 			.fields = in->api.settings },
 		&(struct toolkit_inputs){ .documents = fresh->documents,
 			.settings = { .validate_requests = in->conf.validate_requests,
 				.validate_responses = in->conf.validate_responses },
+			.securities = in->securities,
+			.n_securities = in->n_securities,
 			.fields = in->api.settings },
 		&found);
 	return found.errors > 0 ? diagnostics_errors(in->arena, &found) : NULL;

@@ -2,7 +2,6 @@
 
 #include "compiler/compile/advice/credential_places.h"
 #include "compiler/compile/advice/unmet_guards.h"
-#include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/claim_headers.h"
 #include "compiler/compile/conflicts.h"
@@ -439,7 +438,6 @@ static struct contract *emit(struct compiler *k)
 		put_api(k, m, &c->apis[m_i]);
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
-		widened_access_warn(k->in, m);
 		credential_places_warn(k->in, m);
 		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);

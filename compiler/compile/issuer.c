@@ -107,14 +107,19 @@ static void accept_default(
 }
 
 /* A key stands at one place for all documents: where one of them says, else in header api_key.
- * A rule takes the place as it finds it. */
+ * A rule takes the place as it finds it, and one of two keys needs that of its scheme. */
 static void note_key(
 	struct issuers *s, struct reader *r, const struct model_name *n, bool is_of_rule)
 {
 	vec_foreach (const struct model_name *, have, &s->keys) {
 		if (have->security != n->security)
 			continue;
-		if (!is_of_rule && (have->in != n->in || !str_eq(have->place_name, n->place_name)))
+		if (have->has_own_place)
+			return;
+		if (n->has_own_place && !security_key_header_is_invalid(n))
+			s->keys.at[have_i] = (void *)(uintptr_t)n;
+		else if (!is_of_rule &&
+			 (have->in != n->in || !str_eq(have->place_name, n->place_name)))
 			reader_refuse(r, "SecurityNotSupported", n->place,
 				"another document expects API key \"%.100s\" in another header, query parameter or cookie; make \"in\" and \"name\" the same",
 				n->name);
@@ -238,17 +243,47 @@ static void use(struct issuers *s, struct reader *r, const struct model_operatio
 	list_use(s, r, security, op->securities != NULL);
 }
 
+static bool securities_exist(const struct issuers *s, const struct model_security *list)
+{
+	const bool has_default = security_find(s->in, s->in->settings.default_security);
+
+	if (!list || list->names.n == 0)
+		return has_default;
+	vec_foreach (const struct model_name *, n, &list->names)
+		if (!security_of_name(s->a, s->in, n) &&
+			!(scheme_may_use_default(n) && has_default))
+			return false;
+	return true;
+}
+
+/* An accepted revision may have served this operation as an open one, and so may lack its Security.
+ * The other operations must keep working. */
+static void closed_operation_check(struct issuers *s, struct model *m, struct model_operation *op)
+{
+	if (!m->reader.is_accepted_revision || !op->secured || op->contract.claims.n > 0 ||
+		securities_exist(s, op->security) || !security_is_disabled(m, op) ||
+		!security_is_required(m, op))
+		return;
+	reader_refuse_edit(&m->reader, "SecurityNotFound", op->place,
+		"the gateway refuses its calls",
+		"needs credentials although a wider setting opens it, but its Security does not exist; "
+		"create that Security, or open the operation with a rule");
+	op->secured = op->optional = false;
+	operation_refuse(m, op);
+}
+
 /* Resolves the operations without a rule's `security` first, because they decide where keys are. */
 static void models_use(struct issuers *s, const struct vec *models)
 {
 	vec_foreach (struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (const struct model_operation *, op, &p->operations)
+			vec_foreach (struct model_operation *, op, &p->operations) {
+				closed_operation_check(s, m, op);
 				if (!op->securities)
 					use(s, &m->reader, op);
-				else if (m->securities && !m->securities->accepted)
-					list_use(s, &m->reader, m->securities,
-						false); /* for deny lists */
+				if (operation_omits_securities(m, op) && !m->securities->accepted)
+					list_use(s, &m->reader, m->securities, false);
+			}
 	vec_foreach (struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations)

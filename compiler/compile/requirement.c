@@ -7,38 +7,15 @@
  * default Security can take its place, and is then called a "stand-in". */
 #include "compiler/compile/requirement.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "compiler/openapi/spelling.h"
-#include "compiler/setting/security.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-enum {
-	MAX_MAPPED_NAME = 200,
-};
-
 /* ---- names ---- */
-
-const char *scheme_object_name(struct arena *a, const char *name)
-{
-	char *mapped = arena_alloc(a, strlen(name) + 1);
-	size_t n = 0;
-
-	if (name_is_subdomain(name))
-		return name;
-	for (; *name && n < MAX_MAPPED_NAME; name++)
-		if (isalnum((unsigned char)*name))
-			mapped[n++] = (char)tolower((unsigned char)*name);
-		else if (n > 0 && mapped[n - 1] != '-')
-			mapped[n++] = '-';
-	if (n > 0 && mapped[n - 1] == '-')
-		mapped[n - 1] = '\0';
-	return n > 0 ? mapped : "scheme";
-}
 
 /* Returns the Security type of an apiKey or basic scheme, and NULL for other schemes. */
 static const char *scheme_security_type(const struct model_name *n)
@@ -59,37 +36,7 @@ static bool scheme_may_get_stand_in(const struct model_name *n)
 
 bool scheme_may_use_default(const struct model_name *n)
 {
-	static const char *const with_tokens[] = { "oauth2", "openIdConnect", "bearer", "jwt" };
-
-	for (size_t i = 0; n->scheme && i < ARRAY_LEN(with_tokens); i++)
-		if (str_eq_nocase(n->scheme, with_tokens[i]))
-			return true;
-	return scheme_may_get_stand_in(n);
-}
-
-const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name)
-{
-	for (size_t i = 0; i < in->n_securities; i++)
-		if (str_eq(in->securities[i].name, name))
-			return &in->securities[i];
-	return NULL;
-}
-
-bool security_is_key(const struct toolkit_security *s)
-{
-	return s && str_eq_nocase(s->type, scheme_type_name(SCHEME_API_KEY));
-}
-
-bool security_has_consumers(const struct toolkit_security *s)
-{
-	return security_is_key(s) && s->has_consumers;
-}
-
-/* Returns whether the Security accepts only issued API keys, which have no scopes. The keys in
- * spec.consumers do have scopes. */
-static bool security_lacks_scopes(const struct toolkit_security *s)
-{
-	return security_is_key(s) && !s->has_consumers;
+	return scheme_declares_token(n) || scheme_may_get_stand_in(n);
 }
 
 static const char *scheme_remedy(struct arena *a, const struct model_name *n)

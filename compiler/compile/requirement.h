@@ -3,22 +3,14 @@
 #ifndef COMPILER_COMPILE_REQUIREMENT_H
 #define COMPILER_COMPILE_REQUIREMENT_H
 
-#include "compiler/openapi/model.h"
-
-/* Returns the name of the scheme's Security. Invalid names are mapped, so "api_key" becomes
- * "api-key". */
-const char *scheme_object_name(struct arena *a, const char *name);
+#include "compiler/setting/security.h"
 
 /* Returns whether the scheme falls back to the default Security if no Security has its name. */
 bool scheme_may_use_default(const struct model_name *n);
 
-const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name);
-
 /* Returns the Security that a name in `security` refers to, or NULL if there is none. */
 const struct toolkit_security *security_of_name(
 	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n);
-bool security_is_key(const struct toolkit_security *s);	       /* accepts NULL */
-bool security_has_consumers(const struct toolkit_security *s); /* accepts NULL */
 
 /* Sets `security` of each name, or reports why there is none. */
 void requirements_resolve(

@@ -1,7 +1,6 @@
 #include "compiler/compile/advice/credential_places.h"
 #include "compiler/compile/advice/key_notes.h"
 #include "compiler/compile/advice/preflights.h"
-#include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/conflicts.h"
 #include "compiler/compile/defaults.h"
@@ -83,7 +82,7 @@ static void add_operation(struct arena *a, const struct model *m, const struct m
 		return;
 	}
 	add_names(a, op->security, f, ret);
-	if (op->securities && m->securities) /* their deny lists still apply */
+	if (operation_omits_securities(m, op))
 		add_names(a, m->securities, f, ret);
 }
 
@@ -236,7 +235,6 @@ void toolkit_check_inputs(
 
 		vec_foreach (struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
-		widened_access_warn(in, m);
 		credential_places_warn(in, m);
 		key_notes_add(in, m);
 		health_check_coverage(&in->settings, m);

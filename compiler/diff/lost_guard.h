@@ -10,8 +10,9 @@
 /* Reports the error GuardDropped for each operation that keeps its method and path, but has a
  * weaker guard in `after`. A rule that sets the field for that method and path accepts the change.
  * A new HEAD is compared with the GET that has served its calls. The schemes, scopes and schemas
- * that only the document declares are not compared. An operation that `after` lacks is compared
- * with the route that takes its calls because of `undocumented: true`.
+ * that only the document declares are not compared, unless they bind the API's Securities. An
+ * operation that `after` lacks is compared with the route that takes its calls because of
+ * `undocumented: true`.
  *
  * Each input has one document, and the API's fields as their author wrote them. The check has
  * no budget, so it is never cut short. */

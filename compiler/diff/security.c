@@ -4,7 +4,6 @@
  * scheme in it. */
 #include "compiler/diff/security.h"
 
-#include "compiler/compile/advice/widened_access.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
@@ -263,6 +262,34 @@ static void sign_in_compare(
 			"a sign-in is enough now; check that all users may call it");
 }
 
+/* Returns the types of credentials that are known to be enough for the list, which may be NULL. */
+static unsigned int sufficient_types(
+	struct arena *a, const struct toolkit_inputs *in, const struct model_security *list)
+{
+	unsigned int types = 0;
+
+	if (!list)
+		return 0;
+	vec_foreach (const struct model_name *, n, &list->names) {
+		const struct toolkit_security *s = security_of_name(a, in, n);
+
+		if (security_name_is_alone(list, n_i))
+			types |= s ? security_credential_type(s) : scheme_credential_type(n);
+	}
+	return types;
+}
+
+/* Returns whether the operation has lost a binding, unless its author has edited its rule. */
+static bool binding_is_lost(const struct diff *d, const struct model_operation *old,
+	const struct model_operation *fresh)
+{
+	if (fresh->securities && !(old->securities && json_equal(old->securities->place.at,
+							      fresh->securities->place.at)))
+		return false;
+	return old->secured && fresh->secured && model_securities(d->fresh_model, fresh) &&
+	       security_binding_is_lost(d->old_model, old, fresh);
+}
+
 /* Returns whether a further kind of credential is enough now. A further issuer is routine, unless a
  * rule names the Securities of the operation, before or after the change. */
 static bool credentials_are_widened(const struct diff *d, const struct model_operation *old,
@@ -271,14 +298,21 @@ static bool credentials_are_widened(const struct diff *d, const struct model_ope
 	if (security_implies(fresh, old, SECURITY_SCHEMES))
 		return false;
 	return old->securities || fresh->securities ||
-	       (security_sufficient_kinds(d->after, fresh->security) &
-		       ~security_sufficient_kinds(d->before, old->security));
+	       (sufficient_types(d->a, d->after, fresh->security) &
+		       ~sufficient_types(d->a, d->before, old->security));
 }
 
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
 	sign_in_compare(d, old, fresh);
+	if (binding_is_lost(d, old, fresh)) {
+		reader_refuse(d->fresh, "GuardDropped", fresh->place,
+			"would admit callers of a listed Security whom the old document kept out; "
+			"keep its `security`, or accept the change with a rule that sets security for \"%s %.200s\"",
+			method_name(fresh->method), fresh->template);
+		return;
+	}
 	/* The claims are compared in both directions: first to find callers who lose access, and
 	 * last to find callers who gain it. */
 	if (fresh->secured && !security_is_kept(d, old, fresh))

@@ -61,25 +61,17 @@ static bool operation_is_ordinary(const struct model_operation *op)
 	return model_checks_credentials(op) && !op->securities && !op->is_hidden;
 }
 
-/* Returns whether the scheme is declared for the caller's token or password. */
-static bool scheme_is_token(const struct model_name *n)
-{
-	if (str_eq(n->scheme, "apiKey"))
-		return security_scheme_may_be_token(n);
-	return n->scheme && !str_eq(n->scheme, "mutualTLS");
-}
-
 /* Returns whether an entry of the operation's `security` pairs the scheme with a token. Such a
  * scheme is usually meant for the backend, like the header that names a tenant. */
 static bool operation_pairs_with_token(const struct model_operation *op, const struct key_scheme *s)
 {
-	if (!op->declared_security || scheme_is_token(&s->declared))
+	if (!op->declared_security || security_scheme_is_token(&s->declared))
 		return false;
 	vec_foreach (const struct model_name *, own, &op->declared_security->names) {
 		if (!str_eq(own->name, s->declared.name))
 			continue;
 		vec_foreach (const struct model_name *, other, &op->declared_security->names)
-			if (other->entry == own->entry && scheme_is_token(other))
+			if (other->entry == own->entry && security_scheme_is_token(other))
 				return true;
 	}
 	return false;
@@ -121,11 +113,20 @@ static int schemes_compare(const void *x, const void *y)
 	return strcmp(a->declared.name, b->declared.name);
 }
 
+static bool scheme_binds_security(const struct model_operation *op, const struct key_scheme *s)
+{
+	vec_foreach (const struct model_name *, n, &op->security->names)
+		if (str_eq(n->bound_scheme, s->declared.name))
+			return true;
+	return false;
+}
+
 /* Returns whether name i of the operation's `security`, which names the scheme s, may be a key. A
- * scheme that accompanies a token elsewhere is one only if it is the whole credential here. */
+ * scheme that accompanies a token elsewhere is one only if it is bound, or is the whole credential
+ * here. */
 static bool name_may_be_key(const struct model_operation *op, size_t i, const struct key_scheme *s)
 {
-	if (!s->is_paired)
+	if (!s->is_paired || scheme_binds_security(op, s))
 		return true;
 	return op->secured && security_name_is_alone(op->declared_security, i) &&
 	       !operation_pairs_with_token(op, s);

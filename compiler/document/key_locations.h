@@ -2,7 +2,8 @@
  *
  * A Security has one location: that of the document's only apiKey scheme, or else the header
  * api_key. Each operation also accepts the locations that it declares, so that a further scheme in
- * the document locks out no caller. The exception is a scheme that an entry pairs with a token. */
+ * the document locks out no caller. The exception is a scheme that an entry pairs with a token,
+ * unless it binds a Security. */
 #ifndef COMPILER_DOCUMENT_KEY_LOCATIONS_H
 #define COMPILER_DOCUMENT_KEY_LOCATIONS_H
 

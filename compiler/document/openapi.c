@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "compiler/document/binding.h"
 #include "compiler/document/key_locations.h"
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
@@ -331,6 +332,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 		security_warning_check_document(r, m);
 	guards_check_sources(m);
 	access_apply(m);
+	bindings_apply(m, in);
 	dropped_backends_warn(m);
 	key_locations_choose(m);
 	sign_in_check(m);

@@ -85,21 +85,17 @@ static const char *named_scope_lacking(const struct guard_pair *p)
 	return scope && scopes_lacking(p) ? named(p, "scope", scope) : NULL;
 }
 
-static bool list_has_name(const struct model_security *list, const char *name)
-{
-	vec_foreach (const struct model_name *, n, &list->names)
-		if (str_eq(n->name, name))
-			return true;
-	return false;
-}
-
-/* Compares the credentials if a rule sets those of either operation. */
+/* Compares the credentials if a rule sets those of either operation, or if they are bound. */
 static const char *securities_lacking(const struct guard_pair *p)
 {
 	const struct model_security *strict = model_securities(p->strict_model, p->strict);
 	const struct model_security *lax = model_securities(p->lax_model, p->lax);
 
-	if (!both_are_secured(p) || (!p->strict->securities && !p->lax->securities))
+	if (!both_are_secured(p))
+		return NULL;
+	if (lax && security_binding_is_lost(p->strict_model, p->strict, p->lax))
+		return "the Securities";
+	if (!p->strict->securities && !p->lax->securities)
 		return NULL;
 	if (!strict || !lax) {
 		/* A hidden operation still has the document's schemes. */
@@ -110,7 +106,7 @@ static const char *securities_lacking(const struct guard_pair *p)
 			       : "the Securities";
 	}
 	vec_foreach (const struct model_name *, n, &lax->names)
-		if (!list_has_name(strict, n->name))
+		if (!security_lists(strict, n->name))
 			return "the Securities";
 	return NULL;
 }

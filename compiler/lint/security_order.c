@@ -100,16 +100,45 @@ static bool entry_implies(struct entry given, struct entry needed, unsigned int 
 	return true;
 }
 
+static bool entry_is_enough(
+	struct entry given, const struct model_operation *needed, unsigned int parts)
+{
+	for (struct entry wanted = { .op = needed }; entry_next(&wanted);)
+		if (entry_implies(given, wanted, parts))
+			return true;
+	return false;
+}
+
 bool security_implies(const struct model_operation *given, const struct model_operation *needed,
 	unsigned int parts)
 {
-	for (struct entry met = { .op = given }; entry_next(&met);) {
-		bool is_enough = false;
-
-		for (struct entry wanted = { .op = needed }; !is_enough && entry_next(&wanted);)
-			is_enough = entry_implies(met, wanted, parts);
-		if (!is_enough)
+	for (struct entry met = { .op = given }; entry_next(&met);)
+		if (!entry_is_enough(met, needed, parts))
 			return false;
-	}
 	return true;
+}
+
+bool security_lists(const struct model_security *list, const char *name)
+{
+	vec_foreach (const struct model_name *, n, &list->names)
+		if (str_eq(n->name, name))
+			return true;
+	return false;
+}
+
+bool security_binding_is_lost(const struct model *m, const struct model_operation *strict,
+	const struct model_operation *lax)
+{
+	if (!strict->security || !strict->security->is_bound)
+		return false;
+	for (struct entry met = { .op = lax }; entry_next(&met);) {
+		bool is_listed = true;
+
+		for (size_t i = met.begin; i < met.end; i++)
+			is_listed &= security_lists(
+				model_securities(m, strict), scheme_at(lax, i)->name);
+		if (is_listed && !entry_is_enough(met, strict, SECURITY_SCHEMES))
+			return true;
+	}
+	return false;
 }

@@ -14,6 +14,13 @@ enum security_part {
 bool security_implies(const struct model_operation *given, const struct model_operation *needed,
 	unsigned int parts);
 
+bool security_lists(const struct model_security *list, const char *name);
+
+/* Returns whether `lax` admits callers of the Securities that are listed for `strict`, an operation
+ * of m, although the document keeps them from it. See document/binding.h. */
+bool security_binding_is_lost(const struct model *m, const struct model_operation *strict,
+	const struct model_operation *lax);
+
 /* Returns whether a rule or an extension replaces the scopes in the operation's `security`. */
 bool security_scopes_are_replaced(const struct model_operation *op);
 

@@ -42,33 +42,13 @@ static void contradiction_refuse(struct model *m, const struct model_operation *
 	operation_refuse(m, op);
 }
 
-static void opened_by_root_warn(struct reader *r, struct place p)
-{
-	reader_warn(r, "SecurityNotUsable", p,
-		"is ignored, and the operation is open, because the root has x-wso2-disable-security: true; "
-		"add x-wso2-disable-security: false to the operation");
-}
-
-/* Reports security settings that have no effect because the operation is open. It was opened
- * either by its own `x-auth-type: None`, or else by the root's x-wso2-disable-security. */
 static void open_operation_check(struct model *m, const struct model_operation *op)
 {
-	struct reader *r = &m->reader;
-	const struct place type = place_get(r, op->place, "x-auth-type");
-	const struct place scope = place_get(r, op->place, "x-scope");
-	const struct place scope_or_type = scope.at ? scope : type;
+	const struct place type = place_get(&m->reader, op->place, "x-auth-type");
 
-	if (str_eq(json_str(type.at), "None")) {
-		if (has_deliberate_security(op))
-			contradiction_refuse(m, op, "SecurityNotUsable", type,
-				"None opens the operation, so its `security` would be ignored; remove x-auth-type to keep it closed, or remove `security` to open it");
-	} else if (json_len(json_get(op->place.at, "security")) > 0) {
-		opened_by_root_warn(r, place_get(r, op->place, "security"));
-	} else if (scope_or_type.at &&
-		   !str_eq_nocase(span_of(reader_text(r, scope_or_type.at)).at, "None") &&
-		   !reader_has_reported_at(r, "SecurityNotUsable", scope_or_type.key)) {
-		opened_by_root_warn(r, scope_or_type);
-	}
+	if (str_eq(json_str(type.at), "None") && has_deliberate_security(op))
+		contradiction_refuse(m, op, "SecurityNotUsable", type,
+			"None opens the operation, so its `security` would be ignored; remove x-auth-type to keep it closed, or remove `security` to open it");
 }
 
 static void auth_type_check(struct reader *r, const struct model_operation *op)

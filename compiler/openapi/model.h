@@ -57,6 +57,9 @@ struct model_name {
 	bool is_of_policy; /* the name has API_POLICY_PREFIX, and no team wrote it */
 	bool stands_in;	   /* that is the default Security, for lack of one of the scheme's type */
 	const char *place_name; /* NULL: it does not say */
+
+	const char *bound_scheme; /* the scheme that has bound this listed Security, or NULL */
+	bool has_own_place;	  /* it is one of two keys, and so must be at its scheme's place */
 };
 
 /* A `security` list: the union of its entries. */
@@ -66,6 +69,7 @@ struct model_security {
 	bool has_stand_in; /* see model_name; also if its entry was dropped */
 	bool is_refused;   /* as for operation_refuse, for each operation with this list */
 	bool is_copy;	   /* setting/access.c made it for one operation */
+	bool is_bound; /* the document's schemes restrict the listed Securities: see binding.h */
 	/* The operation whose scopes apply to all names, so that an API key alone is not enough. */
 	const struct model_operation *scoped_operation;
 	struct vec names;  /* struct model_name * */
@@ -124,7 +128,8 @@ struct model_rule {
 	struct vec operations;	     /* struct model_operation *: those that it matches */
 
 	struct model_endpoint *backends; /* shared by its operations; NULL until one needs it */
-	bool is_route; /* it is part of a struct model_route, and has no `match` */
+	bool is_route;	 /* it is part of a struct model_route, and has no `match` */
+	bool is_derived; /* nobody has written it: see rule_derive */
 };
 
 /* One entry of spec.routes. It has an operation for each of its methods. */
@@ -164,6 +169,13 @@ struct model_operation {
 	struct model_security *security; /* NULL or without names: the default Security */
 	const struct vec *scopes;	 /* const char * */
 
+	/* The route with `undocumented` from which a documented operation inherits, or NULL. */
+	struct model_route *forwarder;
+	const struct model_rule
+		*inherited;	/* the first rule, with that route's settings, or NULL */
+	bool has_guards_of_get; /* it is a HEAD that would have lacked some */
+	bool is_carved; /* an optional rule has given this path of a route its own operation */
+
 	struct model_security *securities; /* the `security` of a rule, or NULL */
 	/* The document's list, even if Securities have replaced it in `security`. May be NULL. */
 	const struct model_security *declared_security;
@@ -199,7 +211,7 @@ struct model_path {
 	uint32_t hidden;	      /* as in the contract */
 	uint32_t removed;	      /* those of them that an overlay has removed */
 	struct vec hidden_operations; /* struct model_operation *: the others */
-	bool is_route;		      /* routes and documented operations never share a path */
+	bool is_route;		      /* a documented path has only carved operations of routes */
 };
 
 struct model {
@@ -317,6 +329,14 @@ static inline const struct model_security *model_securities(
 	const struct model *m, const struct model_operation *op)
 {
 	return op->securities ? op->securities : m->securities;
+}
+
+/* Returns whether the operation may accept only some of the API's Securities. The gateway needs
+ * the others, too, because their deny lists still apply. */
+static inline bool operation_omits_securities(
+	const struct model *m, const struct model_operation *op)
+{
+	return m->securities && (op->securities || (op->security && op->security->is_bound));
 }
 
 /* The operation has a `security` of its own, and does not inherit the root's. */

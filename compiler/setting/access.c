@@ -82,10 +82,6 @@ void access_read_scopes(const struct setting *s)
 			vec_add(s->r->a, scopes, scope);
 	security_scopes_read(s->r, s->p, scopes);
 	s->op->required_scopes = scopes;
-	if (model_operation_is_open(s->op) && scopes->n > 0)
-		reader_warn(s->r, "ScopeDropped", s->p,
-			"are not checked for %s %.200s, which is open; set open: false in a later rule, or match fewer operations",
-			method_name(s->op->method), s->op->template);
 }
 
 void access_read_hidden(const struct setting *s)

@@ -1,13 +1,96 @@
 #include "compiler/setting/security.h"
 
+#include <ctype.h>
+
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/reference.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/http/header.h"
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	MAX_MAPPED_NAME = 200,
+};
+
+const char *scheme_object_name(struct arena *a, const char *name)
+{
+	char *mapped = arena_alloc(a, strlen(name) + 1);
+	size_t n = 0;
+
+	if (name_is_subdomain(name))
+		return name;
+	for (; *name && n < MAX_MAPPED_NAME; name++)
+		if (isalnum((unsigned char)*name))
+			mapped[n++] = (char)tolower((unsigned char)*name);
+		else if (n > 0 && mapped[n - 1] != '-')
+			mapped[n++] = '-';
+	if (n > 0 && mapped[n - 1] == '-')
+		mapped[n - 1] = '\0';
+	return n > 0 ? mapped : "scheme";
+}
+
+const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (str_eq(in->securities[i].name, name))
+			return &in->securities[i];
+	return NULL;
+}
+
+bool security_is_key(const struct toolkit_security *s)
+{
+	return s && str_eq_nocase(s->type, scheme_type_name(SCHEME_API_KEY));
+}
+
+bool security_has_consumers(const struct toolkit_security *s)
+{
+	return security_is_key(s) && s->has_consumers;
+}
+
+bool security_lacks_scopes(const struct toolkit_security *s)
+{
+	return security_is_key(s) && !s->has_consumers;
+}
+
+enum credential_type security_credential_type(const struct toolkit_security *s)
+{
+	if (!s)
+		return CREDENTIALS_UNKNOWN;
+	if (security_is_key(s))
+		return CREDENTIALS_KEY;
+	return str_eq_nocase(s->type, "basic") ? CREDENTIALS_PASSWORD : CREDENTIALS_TOKEN;
+}
+
+bool scheme_declares_token(const struct model_name *n)
+{
+	static const char *const with_tokens[] = { "oauth2", "openIdConnect", "bearer", "jwt" };
+
+	for (size_t i = 0; n->scheme && i < ARRAY_LEN(with_tokens); i++)
+		if (str_eq_nocase(n->scheme, with_tokens[i]))
+			return true;
+	return false;
+}
+
+enum credential_type scheme_credential_type(const struct model_name *n)
+{
+	if (scheme_declares_token(n) || security_scheme_may_be_token(n))
+		return CREDENTIALS_TOKEN;
+	if (str_eq(n->scheme, "apiKey"))
+		return CREDENTIALS_KEY;
+	return n->scheme && str_eq_nocase(n->scheme, "basic") ? CREDENTIALS_PASSWORD
+							      : CREDENTIALS_UNKNOWN;
+}
+
+bool security_scheme_is_token(const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey"))
+		return security_scheme_may_be_token(n);
+	return n->scheme && !str_eq(n->scheme, "mutualTLS");
+}
 
 struct place security_schemes_place(struct reader *r)
 {
@@ -201,18 +284,65 @@ static int disabled(struct model *m, const struct model_operation *op)
 	return json_is_true(at.at);
 }
 
-bool security_is_required(struct model *m, const struct model_operation *op)
+bool security_is_disabled(struct model *m, const struct model_operation *op)
 {
 	int here = disabled(m, op);
 	int above = op->route ? -1 : disabled(m, NULL); /* a document opens only its own paths */
 
-	if (op->contract.sign_in == SIGN_IN_REQUIRED)
-		return false;
 	if (here >= 0)
-		return !here;
-	if (str_eq(json_get_str(op->place.at, "x-auth-type"), "None"))
+		return here;
+	return str_eq(json_get_str(op->place.at, "x-auth-type"), "None") || above == 1;
+}
+
+/* WSO2 API Manager exports the scheme "default" for open operations, too, and with an entry {} the
+ * document itself admits everybody. */
+static bool list_needs_credentials(const struct json *list)
+{
+	json_foreach (entry, list)
+		if (!json_first(entry) || json_get(entry, "default"))
+			return false;
+	return json_first(list) != NULL;
+}
+
+static bool extensions_close(const struct model_operation *op)
+{
+	return json_first(json_get(op->place.at, "x-apim-scopes")) ||
+	       json_first(json_get(op->place.at, "x-apim-claims"));
+}
+
+static bool document_closes(const struct model_operation *op)
+{
+	return list_needs_credentials(json_get(op->place.at, "security")) ||
+	       json_get(op->place.at, "x-scope") || extensions_close(op);
+}
+
+/* Returns whether a setting that needs credentials is narrower or stronger than the one that has
+ * disabled them. */
+static bool operation_is_closed_again(struct model *m, const struct model_operation *op)
+{
+	const size_t n_narrow = rules_count_to_opener(op, false);
+	const size_t n_wide = rules_count_to_opener(op, true);
+
+	if (n_narrow > 0)
+		return rules_close(op, n_narrow, false);
+	if (rules_close(op, 0, false) || extensions_close(op))
+		return true;
+	if (json_is_true(json_get(op->place.at, "x-wso2-disable-security")) ||
+		str_eq(json_get_str(op->place.at, "x-auth-type"), "None"))
 		return false;
-	return above != 1;
+	if (rules_close(op, n_wide, true))
+		return true;
+	/* An API that opens "*" and names no Security leaves the document's schemes to its backend.
+	 */
+	return document_closes(op) && (n_wide == 0 || setting_place(m, NULL, "x-apim-security").at);
+}
+
+bool security_is_required(struct model *m, const struct model_operation *op)
+{
+	const bool is_disabled = security_is_disabled(m, op);
+
+	return op->contract.sign_in != SIGN_IN_REQUIRED &&
+	       (!is_disabled || operation_is_closed_again(m, op));
 }
 
 bool security_key_header_is_invalid(const struct model_name *n)

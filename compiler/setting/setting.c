@@ -121,15 +121,43 @@ static struct place extension_place(
 	return p;
 }
 
+bool rules_close(const struct model_operation *op, size_t first, bool counts_rules_for_all)
+{
+	static const char *const fields[] = { "security", "scopes", "claims" };
+
+	for (size_t k = 0; k < ARRAY_LEN(fields); k++) {
+		const struct json *value = NULL;
+
+		for (size_t i = op->rules.n; !value && i-- > first;) {
+			const struct model_rule *rule = op->rules.at[i];
+
+			if (!rule->is_for_all || counts_rules_for_all)
+				value = json_get(rule->place.at, fields[k]);
+		}
+		if (json_first(value))
+			return true;
+	}
+	return false;
+}
+
+size_t rules_count_to_opener(const struct model_operation *op, bool is_for_all)
+{
+	for (size_t n = op->rules.n; n > 0; n--) {
+		const struct model_rule *rule = op->rules.at[n - 1];
+		const struct json *open = json_get(rule->place.at, "open");
+
+		if (open && rule->is_for_all == is_for_all)
+			return json_is_true(open) ? n : 0;
+	}
+	return 0;
+}
+
 /* Returns whether the route, or else a later rule that is not for "*", opens the operation. */
 static bool route_is_opened(const struct model_operation *op)
 {
-	bool is_open = false;
+	const size_t n = rules_count_to_opener(op, false);
 
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (!rule->is_for_all)
-			is_open = json_get_bool(rule->place.at, "open", is_open);
-	return is_open;
+	return n > 0 && !rules_close(op, n, false);
 }
 
 static bool rule_needs_credentials(const struct model_rule *rule)
@@ -153,6 +181,8 @@ static unsigned int field_flags(const struct model_rule *rule, const char *field
 enum rule_rank setting_rule_rank(
 	const struct model_operation *op, const struct model_rule *rule, const char *field)
 {
+	if (rule->is_for_all && op->inherited && json_get(op->inherited->place.at, field))
+		return RULE_BELOW_ROUTE;
 	if (!op->route || !rule->is_for_all)
 		return RULE_IN_ORDER;
 	const unsigned int flags = field_flags(rule, field);
@@ -204,7 +234,7 @@ struct vec setting_origins(
 	struct vec origins = { 0 };
 
 	rule_origins_add(r, op, row, RULE_IN_ORDER, &origins);
-	if (op && op->route)
+	if (op && (op->route || op->inherited))
 		rule_origins_add(r, op, row, RULE_BELOW_ROUTE, &origins);
 	if (!op)
 		origin_add(

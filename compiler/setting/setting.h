@@ -26,6 +26,14 @@ bool setting_is_on(const struct model *m, const struct setting_row *row);
 /* Returns whether this value of the setting is a guard. See setting_row.restricts. */
 bool setting_is_guard(const struct setting_row *row, const struct json *value);
 
+/* Returns the number of the operation's rules up to the last one that sets `open`, if that value is
+ * true, and otherwise 0. It considers either the rules for "*" or the others. */
+size_t rules_count_to_opener(const struct model_operation *op, bool is_for_all);
+
+/* Returns whether the operation's rules, from the index `first` on, leave it with a `security`,
+ * `scopes` or `claims` that is not empty. */
+bool rules_close(const struct model_operation *op, size_t first, bool counts_rules_for_all);
+
 /* How one field of a rule applies to an operation that the rule matches. */
 enum rule_rank {
 	RULE_IN_ORDER,	  /* it beats the operation's route and the earlier rules */

@@ -188,8 +188,8 @@ spec:
                 security:
                   type: array
                   description: >-
-                    The Securities that authenticate callers. A caller must satisfy one of them. They replace the documents'
-                    security schemes. Required scopes still apply, and public operations remain public.
+                    The Securities that authenticate callers. Each security scheme of a document refers to the listed Security of
+                    its name, or else to those of its type. Required scopes still apply, and public operations remain public.
                   minItems: 1
                   maxItems: 16
                   items: {type: string}

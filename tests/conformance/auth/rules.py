@@ -520,7 +520,7 @@ def call_with_key(gateway, path, scheme):
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def an_operation_accepts_keys_in_its_declared_location_and_in_the_default_header(world, _, is_member):
-    paths = {"/" + name: needs(name) for name in SCHEMES} | {"/signed": needs("Signature", "Key")}
+    paths = {"/" + name: needs(name) for name in SCHEMES} | {"/signed": needs("Signature", "Key"), "/plain": {}}
     gateway = serve(
         world,
         document(world, paths=paths, components={"securitySchemes": SCHEMES}),
@@ -539,7 +539,7 @@ def an_operation_accepts_keys_in_its_declared_location_and_in_the_default_header
     assert ("x-signature", "abc") in seen(call(gateway, "/a/signed", {"X-API-Key": KEY, "X-Signature": "abc"}))
     assert json.loads(call(gateway, "/a/Key?key=colour", {"X-API-Key": KEY}).body)["target"] == "/Key?key=colour"
     expired = token(world, exp=1)
-    assert call(gateway, "/a/Bearer", expired).body == call(gateway, "/a/Key", expired).body
+    assert call(gateway, "/a/Bearer", expired).body == call(gateway, "/a/plain", expired).body
     preflight = {
         "Origin": "https://shop.test",
         "Access-Control-Request-Method": "GET",
@@ -571,7 +571,8 @@ def a_header_that_accompanies_a_token_reaches_the_backend(world, _, is_member):
     )
     tenant = {"X-Tenant-Id": "7"}
     for path in paths:
-        for credentials in token(world), {"api_key": KEY}, {"X-API-Key": KEY}:
+        keys = [] if path == "/old" else [{"api_key": KEY}, {"X-API-Key": KEY}]
+        for credentials in token(world), *keys:
             assert ("x-tenant-id", "7") in seen(call(gateway, "/a" + path, credentials | tenant)), (path, credentials)
     expect(gateway, [("/feed", tenant, 200), ("/both", {"X-Tenant-Id": KEY}, 401)])
     return gateway
@@ -637,4 +638,23 @@ def new_operations_with_further_schemes_lock_out_no_consumer(world, _):
                 call_with_key(gateway, path, first).status,
                 call(gateway, "/a" + path, {"api_key": KEY}).status,
             ) == (200, 200), (path, openapi, rules)
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def listed_securities_keep_the_distinctions_of_the_document(world, _, is_member):
+    schemes = {name: {"type": "apiKey", "in": "header", "name": f"X-{name}"} for name in ("jobs", "hooks")}
+    schemes["bearer"] = {"type": "http", "scheme": "bearer"}
+    entries = {"/user": ["bearer"], "/job": ["jobs"], "/both": ["jobs", "bearer"], "/keys": ["jobs", "hooks"]}
+    paths = {path: {"security": [{name: [] for name in names}]} for path, names in entries.items()}
+    openapi = document(world, "/any", paths=paths, components={"securitySchemes": schemes})
+    gateway = serve(world, openapi, is_member, security=["staff", "jobs", "hooks", "partner"])
+    user, job, hook = token(world), {"X-jobs": KEY}, {"X-hooks": "key-of-the-hook"}
+    admitted = {"/user": [user], "/job": [job], "/both": [], "/keys": [], "/any": [user, job, hook]}
+    rows = [
+        (path, caller, 200 if caller in [*callers, PASSWORD] else 401)
+        for path, callers in admitted.items()
+        for caller in (user, job, hook, PASSWORD)
+    ]
+    expect_on_both_protocols(gateway, [*rows, ("/both", user | job, 200), ("/keys", job | hook, 200)])
     return gateway

@@ -43,9 +43,7 @@ static void a_scheme_that_accompanies_a_token_holds_no_key(void **state UNUSED)
 		{ X_AND_Y("{Old: [], Tenant: []}", "Old: []"), false, false },
 		{ X_AND_Y("{Basic: [], Tenant: []}", "Token: []"), false, false },
 		{ X_AND_Y("{Token: [], Tenant: []}", "{Key: [], Tenant: []}"), false, false },
-		{ X_AND_Y("{Token: [], Tenant: []}, Tenant: []", "Token: []"), false, false },
-		{ X_AND_Y("{Token: [], Tenant: []}", "Tenant: []"), false, true },
-		{ X_AND_Y("Token: [], Tenant: []", "Token: []"), true, true },
+		{ X_AND_Y("Token: [], Tenant: []", ""), true, true },
 		{ X_AND_Y("{Cert: [], Tenant: []}", "Key: []"), true, false },
 	};
 	static const char *const fields[] = { KEYS,
@@ -66,6 +64,8 @@ static void a_scheme_that_accompanies_a_token_holds_no_key(void **state UNUSED)
 
 static void a_sole_scheme_and_the_requirements_of_a_document_keep_their_key(void **state UNUSED)
 {
+	assert_true(tenant_is_key(
+		TENANT OTHERS KEY, X_AND_Y("{Token: [], Tenant: []}", "Tenant: []"), KEYS, 0));
 	assert_true(tenant_is_key(
 		TENANT OTHERS, X_AND_Y("{Token: [], Tenant: []}", "Token: []"), KEYS, 0));
 	assert_true(tenant_is_key(KEY "users: {type: http, scheme: bearer}, "

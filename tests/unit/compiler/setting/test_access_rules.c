@@ -1,5 +1,4 @@
-/* What `check` and `diff` report about security, sourceRanges and respond in rules, and about the
- * access that spec.security drops. */
+/* What `check` and `diff` report about security, sourceRanges and respond in rules. */
 #include "compiler/diff/diff.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
@@ -141,38 +140,6 @@ static void a_contract_has_the_values_of_a_rule_once(void **state UNUSED)
 	assert_true(c && c->n_operation_ranges == 1 && c->n_fixed_responses == 1);
 }
 
-static void only_a_lost_distinction_of_the_document_gets_a_warning(void **state UNUSED)
-{
-	static const char users[] =
-		"warning: paths./x.get.security: does not admit the callers of Security \"users\"";
-	static const char *const cases[][3] = {
-		{ X_AND_Y("Key: []", "Key: [], Token: []"), BOTH, users },
-		{ X_AND_Y("Key: []", "Key: [], Token: []"), BOTH RULE("security: [jobs]"), "" },
-		{ X_AND_Y("Key: []", "Key: [], Token: []"), BOTH RULE("security: [users, jobs]"),
-			"" },
-		{ X_AND_Y("Basic: []", "Token: []"), USERS, users },
-		{ X_AND_Y("Basic: []", "Old: []"), USERS, users },
-		{ X_AND_Y("Basic: []", "Token: []"), USERS RULE("hidden: true"), "" },
-		{ X_AND_Y("Basic: []", "Token: []"), USERS RULE("open: true"), "" },
-		{ X_AND_Y("Basic: []", "Token: []"),
-			"security: [users, partner], " RULE("security: [partner]"),
-			"paths./y.get.security: does not admit the callers of Security \"partner\"" },
-		{ X_AND_Y("staff: []", "users: [], staff: []"), "security: [users, staff]", users },
-		{ X_AND_Y("{Key: [], Token: []}", "Token: []"), USERS,
-			"several credentials at once" },
-		{ X_AND_Y("{Key: [], Token: []}, Key: []", "Key: []"), BOTH, users },
-		{ X_AND_Y("{Key: [], Token: []}", "Token: []"),
-			"apiPolicies: [{name: p, overrides: {security: [users]}}]", "" },
-		{ X_AND_Y("Token: []", "Token: []"), BOTH, "" },
-		{ X_AND_Y("Old: []", "Token: []"), BOTH, "" },
-		{ X_AND_Y("Key: []", ""), USERS, "" },
-		{ X_AND_Y("Key: []", "Sig: []"), BOTH, "" },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
-		assert_check(cases[i][0], cases[i][1], cases[i][2]);
-}
-
 static void assert_diff(struct arena *a, struct toolkit_inputs before, struct toolkit_inputs after,
 	const char *expected)
 {
@@ -234,7 +201,6 @@ int main(void)
 		cmocka_unit_test(a_wildcard_needs_the_rules_of_its_sibling),
 		cmocka_unit_test(only_the_operation_that_moves_to_a_guarded_path_is_refused),
 		cmocka_unit_test(a_contract_has_the_values_of_a_rule_once),
-		cmocka_unit_test(only_a_lost_distinction_of_the_document_gets_a_warning),
 		cmocka_unit_test(diff_reports_who_gains_and_who_loses_access),
 		cmocka_unit_test(diff_knows_each_location_of_a_key),
 	};

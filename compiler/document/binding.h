@@ -1,0 +1,15 @@
+/* Keeps the distinctions of a document's `security` when the API lists its own Securities.
+ *
+ * A scheme "binds" the listed Security of its name, or else those of its type. An operation then
+ * requires the bound schemes of its entries, while a Security that no scheme binds is accepted
+ * everywhere. A rule's list is bound only where it has a whole combination of schemes. */
+#ifndef COMPILER_DOCUMENT_BINDING_H
+#define COMPILER_DOCUMENT_BINDING_H
+
+#include "compiler/openapi/model.h"
+
+/* Rewrites the `security` that access_apply has given to each operation. A Security that the inputs
+ * lack has no known type, and is bound only by its name. */
+void bindings_apply(struct model *m, const struct toolkit_inputs *in);
+
+#endif
