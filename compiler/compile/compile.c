@@ -14,7 +14,6 @@
 #include "compiler/compile/shared_values.h"
 #include "compiler/compile/trust.h"
 #include "compiler/document/openapi.h"
-#include "compiler/lint/head.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
@@ -439,7 +438,6 @@ static struct contract *emit(struct compiler *k)
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
 		credential_places_warn(k->in, m);
-		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		c->apis[c->n_apis].forwards_health =
 			k->in->settings.forwards_health && !*m->base_path;

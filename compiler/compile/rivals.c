@@ -130,7 +130,9 @@ static struct backend_route *route_add(
 	r->methods = op ? op->method : p->removed;
 	if (r->methods & METHOD_GET)
 		r->methods |= METHOD_HEAD;
-	if (op && (op->route || m->contract.has_partial_document))
+	if (op && op->is_carved && !op->is_hidden)
+		r->withheld = 0; /* the other methods of its path stay with the route */
+	else if (op && (op->route || m->contract.has_partial_document))
 		r->withheld = methods_withheld(m, p, op);
 	else if (m->contract.has_partial_document)
 		r->withheld = methods_withheld(m, p, operation_removed(m, METHOD_GET, p->template));
@@ -438,6 +440,9 @@ static bool listed_pair_check(
 	const struct guard_pair pair = { other->model, own->model, strict, own->op, s->settings };
 	const bool has_method = own->methods & other->methods;
 
+	if (!has_method && other->callers_path &&
+		route_claims_options(own->op, other->callers_path))
+		return false;
 	if (!route_always_reaches(own, other)) {
 		if (pair_loses_access(&pair) ||
 			(has_method && root_decides_by_operation(other->model)))

@@ -9,15 +9,14 @@
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
+#include "compiler/document/carve.h"
 #include "compiler/document/openapi.h"
-#include "compiler/lint/head.h"
 #include "compiler/mcp/descriptions.h"
 #include "compiler/openapi/model.h"
 #include "compiler/policy/apply.h"
 #include "compiler/route/check.h"
 #include "compiler/route/health.h"
 #include "compiler/route/prefix.h"
-#include "compiler/route/undocumented.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rule.h"
 #include "gateway/core/contract/endpoint.h"
@@ -195,7 +194,7 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	compile_check_retry_on(&models);
 	if (ret->diagnostics.errors == 0)
 		vec_foreach (struct model *, m, &models)
-			undocumented_check_rules(m);
+			carve_note_pathless_rules(m);
 	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
 		ret->default_security = policy_apply_default_security(models.at[0]);
 	ret->fields = descriptions_export(&whole,
@@ -247,10 +246,8 @@ void toolkit_check_inputs(
 	routes_check(&models);
 	prefixes_check(&models);
 	rivals_find(&whole, &models, &in->settings);
-	vec_foreach (struct model *, m, &models) {
-		head_check_guards(m);
+	vec_foreach (struct model *, m, &models)
 		limits_note_open_routes(m, in->policies);
-	}
 }
 
 static void url_variables_add(struct arena *a, const struct model_endpoint *e, struct vec *to)

@@ -230,9 +230,11 @@ static void paths_compare(
 		else
 			removal_report(d, op, is_hidden);
 	}
-	vec_foreach (const struct model_operation *, op, &old->hidden_operations)
-		if (!d->only && !(fresh && model_path_find_operation(fresh, op->method)))
-			(void)diff_report_weaker_heir(d, op, NULL);
+	for (unsigned int method = METHOD_GET; !d->only && method < METHOD_OTHER; method <<= 1)
+		if (old->hidden & method && !(fresh && model_path_operation(d->fresh_model, fresh,
+							       (enum method)method)))
+			(void)diff_report_weaker_heir(d,
+				model_path_operation(d->old_model, old, (enum method)method), NULL);
 	if (!fresh)
 		return;
 	vec_foreach (const struct model_operation *, op, &fresh->operations) {

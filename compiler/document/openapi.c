@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "compiler/document/binding.h"
+#include "compiler/document/carve.h"
 #include "compiler/document/key_locations.h"
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
@@ -21,6 +22,7 @@
 #include "compiler/openapi/transport.h"
 #include "compiler/overlay/removed.h"
 #include "compiler/policy/apply.h"
+#include "compiler/route/undocumented.h"
 #include "compiler/setting/access.h"
 #include "compiler/setting/affinity.h"
 #include "compiler/setting/authorization.h"
@@ -326,22 +328,24 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 		endpoint_read_named(r, m, root);
 	rules_read(m);
 	paths_read(r, m, root);
-	backends_apply_settings(m);
-	affinity_apply(m);
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	guards_check_sources(m);
 	access_apply(m);
+	removed_hide(m);
+	carve_guarded_paths(m);
 	bindings_apply(m, in);
+	backends_apply_settings(m);
+	affinity_apply(m);
 	dropped_backends_warn(m);
 	key_locations_choose(m);
 	sign_in_check(m);
-	removed_hide(m);
 	backend_paths_check(m);
 	grpc_check_base_path(m);
 	policy_lock_headers(m);
 	cors_allow_declared_headers(m);
 	tools_read(m);
+	undocumented_close_deeper_paths(m);
 	references_check(resources_index(r), NULL, root.at);
 	misplaced_check_fields(m, root);
 	root_check_fields(r, root);

@@ -1,5 +1,7 @@
 #include "compiler/document/paths.h"
 
+#include "compiler/document/head.h"
+#include "compiler/document/inherit.h"
 #include "compiler/document/join.h"
 #include "compiler/extension.h"
 #include "compiler/lint/misplaced.h"
@@ -14,6 +16,7 @@
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
 #include "compiler/route/read.h"
+#include "compiler/setting/access.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
@@ -150,8 +153,16 @@ static void operation_complete(
 {
 	struct reader *r = &m->reader;
 	const struct place p = op->place;
+	const struct model_operation *get =
+		op->method == METHOD_HEAD && !op->route
+			? model_path_find_operation(item->path, METHOD_GET)
+			: NULL;
 
+	op->item = item->place;
 	rules_match(m, op);
+	inherit_from_route(m, op, root->production != NULL);
+	if (get)
+		head_take_settings(m, op, get);
 	op->contract = m->inherited;
 	op->contract.sign_in = sign_in_read(m, op);
 	op->secured = security_is_required(m, op) || policy_closes(m, op);
@@ -166,7 +177,6 @@ static void operation_complete(
 	endpoint_check_servers(r, p);
 	op->tier = extension_tier_of(r, m, p);
 	op->hooks = extension_hooks_of(r, p);
-	op->item = item->place;
 	op->is_mocked = !op->route && mock_is_asked(r, root->place, p);
 	if (op->is_mocked)
 		mock_read_examples(r, op);
@@ -174,6 +184,8 @@ static void operation_complete(
 		choose_endpoints(r, m, root, op);
 	security_check_types(r, p);
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
+	if (get)
+		head_take_declarations(m, op, get);
 	policy_apply_to_operation(m, op);
 	if (op->contract.sign_in == SIGN_IN_SKIPPED)
 		policy_restrict_skip(m, op);
@@ -339,9 +351,12 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 
 		if (method == METHOD_OTHER)
 			check_other(r, place_member(r, item.place, v));
-		else
+		else if (method != METHOD_HEAD)
 			read_operation(r, m, root, &item, place_member(r, item.place, v), method);
 	}
+	/* HEAD comes last, because it takes the guards of GET. */
+	if (json_get(item.place.at, "head"))
+		read_operation(r, m, root, &item, place_get(r, item.place, "head"), METHOD_HEAD);
 	if (strstr(path->template, "+}") && !path->spanning)
 		reader_warn(r, "NotSupported", p,
 			"\"{name+}\" matches only one segment; write {name}, and set " EXTENSION_MULTI_SEGMENT
@@ -476,12 +491,13 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
 	if (!m->is_stub && !has_paths(r, paths))
 		return;
+	route_list_parse(m);
 	json_foreach (v, paths.at)
 		if (!str_starts(json_key(v), "x-"))
 			read_item(r, m, &inherited, place_member(r, paths, v));
 		else
 			(void)misplaced_report(r, place_member(r, paths, v));
-	route_list_parse(m);
+	routes_drop_documented(m);
 	vec_foreach (struct model_route *, route, &m->routes)
 		route_add(m, &inherited, route);
 	if (m->paths.n == 0 && r->diagnostics->errors == errors)
@@ -494,4 +510,34 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 	join_paths(r, m);
 	if (r->diagnostics->errors == errors)
 		make_ids_unique(r, m);
+}
+
+static int by_method(const void *x, const void *y)
+{
+	return (int)(*(const struct model_operation *const *)x)->method -
+	       (int)(*(const struct model_operation *const *)y)->method;
+}
+
+void paths_carve(struct model *m, struct model_path *path, const struct model_operation *whole,
+	enum method method, const char *template)
+{
+	struct arena *a = m->reader.a;
+	struct model_operation *op = arena_alloc(a, sizeof(*op));
+	struct root root = { .place = { .path = "", .at = m->reader.root },
+		.security = (struct model_security *)(uintptr_t)whole->declared_security,
+		.production = m->production,
+		.sandbox = whole->sandbox };
+
+	if (!path) {
+		path = arena_alloc(a, sizeof(*path));
+		*path = (struct model_path){ whole->place, template, .is_route = true,
+			.ending = PATH_ENDS_BARE | PATH_ENDS_IN_SLASH };
+		vec_add(a, &m->paths, path);
+		qsort(m->paths.at, m->paths.n, sizeof(void *), by_template);
+	}
+	*op = (struct model_operation){ whole->place, method, template, .route = whole->route,
+		.is_carved = true };
+	operation_complete(m, &root, &(struct item){ whole->place, .path = path }, op);
+	qsort(path->operations.at, path->operations.n, sizeof(void *), by_method);
+	access_apply_to_path(m, path, op);
 }

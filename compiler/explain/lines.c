@@ -82,7 +82,7 @@ static const char *origin_text(const struct line_writer *w, const struct setting
 	if (o->policy)
 		return arena_printf(w->a, "APIPolicy %s, %s", o->policy,
 			o->is_default ? "default" : "override");
-	if (o->rule && o->rule->is_route)
+	if (o->rule && (o->rule->is_route || o->rule->is_derived))
 		return o->rule->place.path;
 	if (o->rule)
 		return arena_printf(w->a, "%s, %s", o->rule->place.path,

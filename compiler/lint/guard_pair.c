@@ -49,6 +49,7 @@ static const struct verdicts relations[] = {
 	[RELATION_ELSEWHERE] = { "whose calls it takes to another backend", LIFT_BY_OWN_FIELD, .refuses = AT_ANY_BACKEND },
 	[RELATION_SIBLING] = { TAKES_LONGER, LIFT_BY_OWN_FIELD, .refuses = ACCESS | TRUSTED_HEADERS },
 	[RELATION_WILDCARD] = { TAKES_LONGER, LIFT_BY_SINGLE_RULE, ACCESS | TRUSTED_HEADERS | GUARD_OF_HEADER | GUARD_OF_INPUT, GUARD_OF_RATE, .notes = ANY },
+	[RELATION_HEAD] = { "although a backend may serve both with one handler", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, MINOR, .notes = ANY },
 	[RELATION_ALIAS] = { ALL_REACH, LIFT_BY_ALIAS, ACCESS | TRUSTED_HEADERS, .warns = MINOR },
 	[RELATION_BELOW] = { ALL_REACH, LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR },
 	[RELATION_BELOW_CLOSED] = { ALL_REACH, LIFT_BY_OWN_FIELD, .refuses = ACCESS },
@@ -426,6 +427,11 @@ static const char *change_describe(struct arena *a, const struct guard_pair *pai
 	if (relation == RELATION_RELEASE)
 		return arena_printf(a, "would %s%s; %s", g->effect, release_cause(a, pair, g),
 			release_remedy(a, pair, g));
+	if (relation == RELATION_HEIR && !pair->strict->place.path)
+		return arena_printf(a,
+			"was removed by an overlay, but the new document omits it, so its calls go to %s; "
+			"to keep callers out, add the rule {match: \"%s\", optional: true, hidden: true}",
+			operation_describe(a, pair->lax), operation_describe(a, pair->strict));
 	if (relation == RELATION_HEIR)
 		return arena_printf(a,
 			"%s was removed, so its calls go to %s, which lacks %s; to keep callers out, keep it with hidden: true",
@@ -451,7 +457,7 @@ bool pair_refuse_change(const struct guard_pair *pair, enum relation relation,
 
 	if (!lost)
 		return true;
-	if (relation == RELATION_HEIR)
+	if (relation == RELATION_HEIR && pair->strict->place.path) /* an overlay leaves no place */
 		p = pair->strict->place;
 	else if (relation != RELATION_ROLLBACK)
 		p.path = operation_describe(

@@ -13,6 +13,7 @@ enum relation {
 	RELATION_ELSEWHERE,    /* the same, but the two share no backend */
 	RELATION_SIBLING,      /* a route has a wildcard in place of the other's last parameter */
 	RELATION_WILDCARD,     /* the same for a documented operation */
+	RELATION_HEAD,	       /* `lax` is the declared HEAD of a GET */
 	RELATION_ALIAS,	       /* both have the same paths at the backend */
 	RELATION_BELOW,	       /* all calls of a route reach a part of the other's paths there */
 	RELATION_BELOW_CLOSED, /* the same, but `strict` only closes these paths */

@@ -127,6 +127,16 @@ static void siblings_check(
 	}
 }
 
+/* A declared HEAD has most guards of its GET (document/head.h), unless it states others. */
+static void head_check(struct model *m, const struct model_path *p)
+{
+	const struct model_operation *get = model_path_find_operation(p, METHOD_GET);
+	const struct model_operation *head = model_path_find_operation(p, METHOD_HEAD);
+
+	if (get && head)
+		pair_judge(&(struct guard_pair){ m, m, get, head, NULL }, RELATION_HEAD);
+}
+
 /* ---- regular expressions ---- */
 
 /* Refuses the calls that a route with a regular expression may be meant for, if they go to a weaker
@@ -168,9 +178,11 @@ static void model_check(struct model *m)
 			route_check_documents(m, &index, own);
 	if (m->reader.diagnostics->errors > errors)
 		return;
-	vec_foreach (const struct indexed_path *, own, &index.paths)
+	vec_foreach (const struct indexed_path *, own, &index.paths) {
 		if (str_ends(own->path->template, "/*"))
 			siblings_check(m, &index, own);
+		head_check(m, own->path);
+	}
 	if (m->routes.n == 0)
 		return;
 	wider_pairs_check(m, &index);

@@ -49,15 +49,24 @@ static bool page_is_apart(
 	       operation_calls_backend(op) && !operations_share_backend(m, op, wide);
 }
 
-static bool call_may_fall(
+bool route_claims_options(const struct model_operation *op, const struct model_path *documented)
+{
+	return op->method == METHOD_OPTIONS && operation_takes_undocumented(op) &&
+	       op->route->lists_methods && !documented->is_route && !documented->hidden;
+}
+
+bool call_may_fall(
 	struct model *m, const struct model_operation *wide, const struct model_path *narrow)
 {
 	bool is_weaker = false;
 
 	if (narrow->hidden && !wide->is_hidden)
 		return false;
+	if (route_claims_options(wide, narrow))
+		return true;
 	vec_foreach (const struct model_operation *, op, &narrow->operations) {
-		if (!pair_loses_access(&(struct guard_pair){ m, m, op, wide, NULL }))
+		if (op->is_carved ||
+			!pair_loses_access(&(struct guard_pair){ m, m, op, wide, NULL }))
 			continue;
 		if (!op->route || !page_is_apart(m, wide, op))
 			return false;

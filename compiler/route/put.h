@@ -19,4 +19,13 @@ bool path_gets_calls(
  * has no routes. */
 void routes_put(struct model *m, struct contract_api *api);
 
+/* Returns whether op is the OPTIONS of a route that lists this method, and so takes it from the
+ * path whatever their guards. Documents rarely declare OPTIONS. */
+bool route_claims_options(const struct model_operation *op, const struct model_path *documented);
+
+/* Returns whether the guards of `narrow` allow `wide`, an operation of a route, to take calls that
+ * may be meant for that path. */
+bool call_may_fall(
+	struct model *m, const struct model_operation *wide, const struct model_path *narrow);
+
 #endif

@@ -197,20 +197,11 @@ static bool methods_divide(struct reader *r, struct model_route *earlier, struct
 		       earlier->rule.place.path, earlier->name);
 }
 
-static bool route_is_distinct(
-	struct model *m, const struct map *documented, struct model_route *route)
+static bool route_is_distinct(struct model *m, struct model_route *route)
 {
 	struct reader *r = &m->reader;
 	const char *shape = contract_template_shape(r->a, route->template);
-	const struct model_path *same = map_get(documented, span_of(shape));
 
-	if (same)
-		return reader_refuse(r, "InvalidRoute", route->rule.place,
-			"the document has the path %.200s, too; remove this route, and write a rule such as {match: \"%s %.200s\"} in spec.operations",
-			same->template,
-			method_name(
-				((const struct model_operation *)same->operations.at[0])->method),
-			same->template);
 	vec_foreach (struct model_route *, earlier, &m->routes)
 		if (str_eq(contract_template_shape(r->a, earlier->template), shape) &&
 			!methods_divide(r, earlier, route))
@@ -232,12 +223,35 @@ void route_list_parse(struct model *m)
 			CONTRACT_MAX_ROUTES);
 		return;
 	}
-	const struct map documented = model_paths_by_shape(r->a, m);
-
 	json_foreach (v, list.at) {
 		struct model_route *route = route_read(m, place_element(r, list, i++, v));
 
-		if (route && route_is_distinct(m, &documented, route))
+		if (route && route_is_distinct(m, route))
 			vec_add(r->a, &m->routes, route);
 	}
+}
+
+void routes_drop_documented(struct model *m)
+{
+	struct reader *r = &m->reader;
+	const struct map documented =
+		m->routes.n > 0 ? model_paths_by_shape(r->a, m) : (struct map){ 0 };
+	size_t kept = 0;
+
+	vec_foreach (struct model_route *, route, &m->routes) {
+		const struct model_path *same = map_get(
+			&documented, span_of(contract_template_shape(r->a, route->template)));
+
+		if (!same) {
+			m->routes.at[kept++] = route;
+			continue;
+		}
+		reader_refuse(r, "InvalidRoute", route->rule.place,
+			"the document has the path %.200s, too; remove this route, and write a rule such as {match: \"%s %.200s\"} in spec.operations",
+			same->template,
+			method_name(
+				((const struct model_operation *)same->operations.at[0])->method),
+			same->template);
+	}
+	m->routes.n = kept;
 }

@@ -6,8 +6,10 @@
 
 #include "compiler/openapi/model.h"
 
-/* Sets m->routes to the valid routes, and reports the others. m->paths must have the document's
- * paths. */
+/* Sets m->routes from m->fields. */
 void route_list_parse(struct model *m);
+
+/* Refuses and removes each route whose path is in m->paths, which has only the document's. */
+void routes_drop_documented(struct model *m);
 
 #endif

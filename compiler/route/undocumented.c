@@ -1,12 +1,13 @@
 #include "compiler/route/undocumented.h"
 
+#include <string.h>
+
 #include "compiler/lint/guard_pair.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/put.h"
-#include "compiler/setting/row.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 
 const struct model_operation *undocumented_find_taker(
 	struct model *m, enum method method, const char *template)
@@ -22,51 +23,37 @@ const struct model_operation *undocumented_find_taker(
 	return NULL;
 }
 
-/* Returns the first field of the rule that keeps callers out, or NULL. */
-static const char *rule_find_guard(const struct model_rule *rule)
+/* A backend may read further segments as part of the last parameter. FastAPI, for example,
+ * describes {path:path} as a plain parameter. */
+static void deeper_paths_close(struct model *m, const struct model_path *documented)
 {
-	const unsigned int flags = SETTING_HAS_GUARDS | SETTING_NEEDS_CREDENTIALS | SETTING_CLOSES;
+	const char *deeper = arena_printf(m->reader.a, "%s/{deeper}/*", documented->template);
+	const uint32_t depth =
+		contract_template_segment(documented->template, strchr(documented->template, '\0'));
 
-	vec_foreach (const struct setting_row *, row, &rule->rows) {
-		const struct json *value = json_get(rule->place.at, row->field);
-
-		if (row->levels & flags && (json_is_true(value) || json_first(value)))
-			return row->field;
+	if (!contract_template_ok(deeper, &(struct err){ 0 }))
+		return; /* no call has so many segments */
+	vec_foreach (const struct model_route *, route, &m->routes) {
+		/* A route with more segments is written for the deeper paths. */
+		if (!route->takes_undocumented || !str_ends(route->template, "/*") ||
+			!template_covers(route->template, documented->template) ||
+			contract_template_segment(route->template, strchr(route->template, '\0')) >
+				depth)
+			continue;
+		vec_foreach (const struct model_operation *, op, &route->rule.operations)
+			if (!op->is_carved && !operation_is_closed(op) &&
+				!call_may_fall(m, op, documented))
+				operation_refuse_part(m, op, deeper);
 	}
-	return NULL;
 }
 
-/* A rule for a tag or an operationId names no path, so any route with the field may get its calls.
- */
-static const struct model_route *rule_find_taker(struct model *m, const struct model_rule *rule)
+void undocumented_close_deeper_paths(struct model *m)
 {
-	if (rule->shape) {
-		const struct span method = span_before(span_of(rule->shape), ' ');
-		const struct model_operation *op = undocumented_find_taker(
-			m, method_parse(method.at, method.n), rule->shape + method.n + 1);
-
-		return op ? op->route : NULL;
-	}
-	vec_foreach (const struct model_route *, route, &m->routes)
-		if (route->takes_undocumented && (rule->tag || rule->operation_id))
-			return route;
-	return NULL;
-}
-
-void undocumented_check_rules(struct model *m)
-{
-	struct reader *r = &m->reader;
-
-	vec_foreach (const struct model_rule *, rule, &m->rules) {
-		const char *guard = rule->operations.n == 0 ? rule_find_guard(rule) : NULL;
-		const struct model_route *taker = guard ? rule_find_taker(m, rule) : NULL;
-
-		if (taker)
-			reader_warn(r, "GuardDropped", place_get(r, rule->place, "match"),
-				"matches nothing, so its %s does not apply to the undocumented calls that the route %.200s forwards; "
-				"document the operation, or move the setting to a route for its path",
-				guard, taker->name);
-	}
+	if (!m->contract.has_partial_document || m->reader.diagnostics->errors > 0)
+		return;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		if (!p->is_route && !p->spanning && str_ends(p->template, "}"))
+			deeper_paths_close(m, p);
 }
 
 static void path_check_omissions(struct model *before, struct model *after,

@@ -10,9 +10,8 @@
 const struct model_operation *undocumented_find_taker(
 	struct model *m, enum method method, const char *template);
 
-/* Warns of each optional rule with a guard that matches nothing, although such a route may forward
- * the calls that it is meant for. It needs the rules as their author wrote them. */
-void undocumented_check_rules(struct model *m);
+/* Keeps such a route from the paths below a stricter operation that ends in a parameter. */
+void undocumented_close_deeper_paths(struct model *m);
 
 /* Reports an error for each guarded operation of `before` that `after` leaves to a route without
  * that guard. */

@@ -8,7 +8,6 @@
 
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
-#include "compiler/setting/sign_in.h"
 #include "compiler/setting/value.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -255,18 +254,24 @@ static void securities_check_use(struct model *m)
 		"secures no operation, because the rule for \"*\" opens all; remove one of them, or add rules with open: false");
 }
 
+void access_apply_to_path(struct model *m, struct model_path *p, struct model_operation *only)
+{
+	path_hide_operations(m, p);
+	vec_foreach (struct model_operation *, op, &p->operations) {
+		if (only && op != only)
+			continue;
+		if (op->securities)
+			rule_securities_apply(m, op);
+		if (model_checks_credentials(op) &&
+			(model_securities(m, op) || op->required_scopes))
+			operation_apply(m, op);
+		certificate_restrict(m, op);
+	}
+}
+
 void access_apply(struct model *m)
 {
 	securities_check_use(m);
-	vec_foreach (struct model_path *, p, &m->paths) {
-		path_hide_operations(m, p);
-		vec_foreach (struct model_operation *, op, &p->operations) {
-			if (op->securities)
-				rule_securities_apply(m, op);
-			if (model_checks_credentials(op) &&
-				(model_securities(m, op) || op->required_scopes))
-				operation_apply(m, op);
-			certificate_restrict(m, op);
-		}
-	}
+	vec_foreach (struct model_path *, p, &m->paths)
+		access_apply_to_path(m, p, NULL);
 }

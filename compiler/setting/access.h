@@ -12,4 +12,7 @@ void access_read_identify_callers(const struct setting *s);
 /* Takes hidden operations out of the model, and sets `security` and scopes of the others. */
 void access_apply(struct model *m);
 
+/* Does the same for a path's operations, or just for `only` unless that is NULL. */
+void access_apply_to_path(struct model *m, struct model_path *p, struct model_operation *only);
+
 #endif

@@ -149,7 +149,8 @@ static struct model_endpoint *list_read(const struct setting *s, const char *own
 		if (!t)
 			continue;
 		vec_add(s->r->a, &e->targets, t);
-		if (!s->op || !s->op->route) /* a route's paths are not the document's */
+		/* A route's paths are not the document's. */
+		if (!s->op || (!s->op->route && !s->op->forwarder))
 			path_check(s, t);
 		e->contract.weights[e->contract.n_weights++] =
 			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT)
@@ -182,6 +183,8 @@ static struct model_endpoint *operation_list_read(const struct setting *s)
 
 	if (s->op->route && json_get(s->op->route->rule.place.at, "backends") == s->p.at)
 		return route_list_read(s, s->op->route);
+	if (s->op->inherited && json_get(s->op->inherited->place.at, "backends") == s->p.at)
+		return route_list_read(s, s->op->forwarder);
 	vec_foreach (struct model_rule *, rule, &s->m->rules) {
 		const struct json *list = json_get(rule->place.at, "backends");
 

@@ -73,6 +73,15 @@ void rule_init(const struct model *m, struct model_rule *rule, struct place p)
 			vec_add(m->reader.a, &rule->rows, (void *)(uintptr_t)row);
 }
 
+struct model_rule *rule_derive(const struct model *m, const char *path, const struct json *settings)
+{
+	struct model_rule *rule = arena_alloc(m->reader.a, sizeof(*rule));
+
+	rule_init(m, rule, (struct place){ .path = path, .at = settings, .is_field = true });
+	rule->is_derived = true;
+	return rule;
+}
+
 /* Only an optional rule needs this check, because any other rule that matches nothing is an error.
  */
 static void pattern_check(struct reader *r, struct model_rule *rule, struct place prefix)
@@ -271,17 +280,29 @@ static void rule_add_operation(
 	vec_add(r->a, &op->rules, rule);
 }
 
-/* Returns whether the rule matches an operation, given its route ("GET /items/{id}") and that
- * route's shape ("GET /items/{}"). */
-static bool rule_selects(const struct model_rule *rule, const struct model_operation *op,
-	const char *route, const char *shape)
+/* The texts by which a rule can name an operation at a template. */
+struct address {
+	const char *template;
+	const char *route; /* "GET /items/{id}" */
+	const char *shape; /* "GET /items/{}" */
+};
+
+static struct address address_of(struct arena *a, enum method method, const char *template)
 {
-	if (rule->is_for_all || list_has(rule->resolved, route) || list_has(op->tags, rule->tag))
+	return (struct address){ template, rule_route_text(a, method, template),
+		rule_route_text(a, method, contract_template_shape(a, template)) };
+}
+
+static bool rule_selects(
+	const struct model_rule *rule, const struct model_operation *op, const struct address *at)
+{
+	if (rule->is_for_all || list_has(rule->resolved, at->route) ||
+		list_has(op->tags, rule->tag))
 		return true;
 	if (rule->prefix)
-		return template_covers(rule->prefix, op->template);
+		return template_covers(rule->prefix, at->template);
 	if (rule->shape)
-		return str_eq(rule->shape, shape);
+		return str_eq(rule->shape, at->shape);
 	return op->operation_id && str_eq(rule->operation_id, op->operation_id);
 }
 
@@ -293,13 +314,32 @@ void rules_match(struct model *m, struct model_operation *op)
 		rule_add_operation(&m->reader, &op->route->rule, op);
 	if (m->rules.n == 0)
 		return;
-	const char *route = rule_route_text(a, op->method, op->template);
-	const char *shape =
-		rule_route_text(a, op->method, contract_template_shape(a, op->template));
+	const struct address own = address_of(a, op->method, op->template);
+	const struct address whole =
+		op->is_carved ? address_of(a, op->method, op->route->template) : own;
 
 	vec_foreach (struct model_rule *, rule, &m->rules)
-		if (rule_selects(rule, op, route, shape))
+		if (rule_selects(rule, op, &own))
 			rule_add_operation(&m->reader, rule, op);
+		else if (op->is_carved && rule_selects(rule, op, &whole))
+			vec_add(a, &op->rules, rule);
+}
+
+struct model_operation rules_preview_route(
+	struct model *m, struct model_route *route, enum method method)
+{
+	struct arena *a = m->reader.a;
+	const struct address at = address_of(a, method, route->template);
+	struct model_operation op = { .place = { .path = route->rule.place.path, .is_field = true },
+		.method = method,
+		.template = route->template,
+		.route = route };
+
+	vec_add(a, &op.rules, &route->rule);
+	vec_foreach (struct model_rule *, rule, &m->rules)
+		if (rule_selects(rule, &op, &at))
+			vec_add(a, &op.rules, rule);
+	return op;
 }
 
 /* Returns a setting's value from the operation's last rule that has it, or NULL. */
@@ -320,7 +360,7 @@ static bool rules_are_kept(const struct model_operation *x, const struct model_o
 		json_foreach (v, rule->place.at) {
 			const struct json *other = rules_value(y, json_key(v));
 
-			if (member_is_setting(v) &&
+			if (member_is_setting(v) && !rule->is_derived &&
 				!(other && json_equal(rules_value(x, json_key(v)), other)))
 				return false;
 		}

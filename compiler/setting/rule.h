@@ -33,6 +33,11 @@ bool rule_opens(const struct model_rule *rule);
 /* Makes the object at p a rule that matches nothing yet. */
 void rule_init(const struct model *m, struct model_rule *rule, struct place p);
 
+/* Returns a rule with settings that an operation takes from elsewhere. `path` names their source in
+ * messages, as does the member `match`. */
+struct model_rule *rule_derive(
+	const struct model *m, const char *path, const struct json *settings);
+
 /* Checks the names and the combination of the settings of a rule or a route. */
 void rule_check_settings(struct model *m, const struct model_rule *rule);
 
@@ -51,6 +56,10 @@ bool rules_open_all(const struct model *m);
 
 /* Sets op->rules. Needs the operation's method, template, operationId and tags. */
 void rules_match(struct model *m, struct model_operation *op);
+
+/* Returns an operation of the route that has only its rules, so that setting_origins works. */
+struct model_operation rules_preview_route(
+	struct model *m, struct model_route *route, enum method method);
 
 /* Returns whether the rules give both operations the same settings. */
 bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);

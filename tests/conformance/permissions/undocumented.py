@@ -9,6 +9,7 @@ from support.pod import Pod
 from support.route_lists import STUB
 from support.shared import DEDICATED_AND_MEMBER, serve_either
 from support.staff_routes import OPEN, expect, route, staff, stage
+from support.traffic import url
 
 JSON = {"Content-Type": "application/json"}
 ORDER = {"content": {"application/json": {"schema": {"type": "object", "required": ["sku"]}}}}
@@ -146,4 +147,82 @@ def documenting_a_call_keeps_its_headers_cookie_and_redirects(world, _):
         assert (received["X-Real-IP"], received["Cookie"]) == ("127.0.0.1", cookie["Cookie"]), path
     created = call(gateway, "/api/special/say?status=201&h=Location:/files/7", cookie)
     assert created.getheader("Location") == "/api/7"
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def an_operation_is_forwarded_as_its_route_is(world, _, is_member):
+    paths = {"/api/orders/{id}": {"post": {}}, "/api/own": {"post": {"x-apim-max-body-size": "2k"}}}
+    forwarding = {
+        "backends": [{"url": url(world.backend.port) + "/shop"}],
+        "backendPath": "/v1/*",
+        "preserveHost": True,
+        "forwardToken": True,
+        "maxBodySize": "1k",
+        "cors": {"allowOrigins": ["https://shop.test"]},
+        "headers": {"request": {"set": {"A": "route", "B": "route"}}},
+    }
+    rules = [
+        {"match": "*", "maxBodySize": "8k", "headers": {"request": {"set": {"A": "all", "C": "all"}}}},
+        {"match": "POST /api/own", "preserveHost": False, "headers": {"request": {"set": {"B": "own"}}}},
+    ]
+    conf = stage_of(world, route("/api/*", undocumented=True, **forwarding), operations=rules)
+    del conf["api"]["backends"]
+    gateway = serve_either(world, is_member, document(paths), conf)
+    sent = staff(world) | {"Host": "shop.test", "Origin": "https://shop.test"}
+
+    def forwarded(path):
+        response = call(gateway, "/api" + path, sent, "POST", "a")
+        echo = json.loads(response.body)
+        headers = {name.lower(): value for name, value in echo["headers"]}
+        assert (echo["target"], headers["authorization"]) == ("/shop/v1" + path, sent["Authorization"])
+        assert response.getheader("Access-Control-Allow-Origin") == sent["Origin"]
+        status = call(gateway, "/api" + path, sent, "POST", "a" * 1500).status
+        return headers["host"] == "shop.test", headers["a"], headers["b"], headers["c"], status
+
+    assert forwarded("/other") == forwarded("/orders/7") == (True, "route", "route", "all", 413)
+    assert forwarded("/own") == (False, "route", "own", "all", 200)
+    return gateway
+
+
+@pytest.mark.story
+def a_route_takes_options_if_it_lists_them_and_no_deeper_paths_if_it_is_weaker(world, _):
+    paths = {path: {"get": {}} for path in ("/files/{name}", "/users/{id}", "/debug", "/keys/{id}")}
+    paths["/own"] = {"options": {}}
+    rules = [{"match": "GET /files/{name}", "scopes": ["admin"]}]
+    rules += [{"match": f"GET {path}", "hidden": True} for path in ("/debug", "/keys/{id}")]
+    routes = [
+        route("/*", undocumented=True, backendPath="/v1/*"),
+        route("/*", "OPTIONS", undocumented=True, backendPath="/v1/*", **OPEN),
+        route("/files/{name}/previews/*", backendPath="/v1/files/{name}/previews/*"),
+    ]
+    gateway = serve_either(world, False, document(paths), stage_of(world, *routes, operations=rules))
+    expect(gateway, {"GET /files/a": 403, "GET /users/7/orders": 200, "GET /files/a/previews/1": 200}, staff(world))
+    deeper = "GET /files/a/b", "HEAD /files/a/b/c", "DELETE /files/a/b", "GET /FILES/a/b", "GET /keys/a/b"
+    expect(gateway, dict.fromkeys(deeper, 400), staff(world))
+    expect(gateway, {"OPTIONS /debug": 404, "OPTIONS /own": 401})
+    for path in "/files/a", "/files/a/b":
+        assert json.loads(call(gateway, path, method="OPTIONS").body)["target"] == "/v1" + path
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def an_optional_rule_guards_its_path_on_the_route(world, _, is_member):
+    rules = [
+        {"match": "DELETE /api/users/{id}", "optional": True, "scopes": ["admin"]},
+        {"match": "GET /api/export", "optional": True, "scopes": ["admin"]},
+        {"match": "PUT /api/orders", "optional": True, "scopes": ["admin"]},
+        {"match": "POST /api/debug", "optional": True, "hidden": True},
+        {"match": "GET /api/status", "optional": True, "open": True},
+    ]
+    conf = stage_of(world, route("/api/*", undocumented=True, backendPath="/v1/*"), operations=rules)
+    gateway = serve_either(world, is_member, document({"/api/orders": {"get": {}}}), conf)
+    guarded = "DELETE /api/users/7", "GET /api/export", "HEAD /api/export", "PUT /api/orders"
+    others = "GET /api/users/7", "POST /api/export", "GET /api/orders", "POST /api/orders"
+    expect(gateway, dict.fromkeys(guarded, 403) | dict.fromkeys(others, 200), staff(world))
+    expect(gateway, {"POST /api/debug": 404, "GET /api/EXPORT": 400}, staff(world))
+    expect(gateway, {"GET /api/status": 401})
+    admin = staff(world, scope="admin")
+    expect(gateway, dict.fromkeys(guarded, 200), admin)
+    assert json.loads(call(gateway, "/api/users/7", admin, "DELETE").body)["target"] == "/v1/users/7"
     return gateway

@@ -3,6 +3,7 @@
 - The route takes the paths that the document omits. An omitted method of a documented path reaches it only if its
   guards are no weaker, and HEAD stays with GET.
 - An operation that lacks one of the route's guards is refused, as a narrower route is.
+- Below an operation that ends in a parameter, a weaker route takes no deeper paths.
 - Hidden operations and those that an overlay removes stay closed, and no spelling avoids an operation's validation.
 
 Paths and guards are those of route_model.py. All routes and operations have the same backend.
@@ -122,11 +123,24 @@ class Model:
         first = [entry for entry in matching if entry.path == matching[0].path]
         return 404 if all("hidden" in entry.guards for entry in first) else 405
 
+    def is_too_deep(self, route, path):
+        return not route.is_documented and any(
+            own.path[-1] == "{p}"
+            and len(route.path) <= len(own.path) < len(path)
+            and matches(own.path, path[: len(own.path)])
+            and extent(own.path) <= extent(route.path)
+            and route.takes_undocumented
+            and own.guards - route.guards
+            for own in self.documented
+        )
+
     def status(self, method, path, caller, is_valid):
         """Returns the status of a call without any odd spelling."""
         own = self.find(method, path)
         if isinstance(own, int):
             return own
+        if self.is_too_deep(own, path):
+            return 400
         refusals = (status for guard, status in STATUSES if guard in own.guards - caller)
         return next(refusals, 400 if own.is_documented and not is_valid else 200)
 

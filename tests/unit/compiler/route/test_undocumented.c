@@ -7,7 +7,7 @@
 #include "tests/support/unit.h"
 
 #define ORDERS "/api/orders: {post: {operationId: order}}"
-#define USERS ORDERS ", /api/users: {get: {}}"
+#define USERS ORDERS ", /api/users: {get: {operationId: users}}"
 #define REST(fields) "{path: /api/*, undocumented: true, " fields "}"
 #define KEPT "errors: problem, encodedSlashes: true, encodedSemicolons: true, rateLimits: []"
 
@@ -61,13 +61,16 @@ static void an_operation_keeps_the_guards_of_the_route_around_it(void **state UN
 		{ "/api/orders: {head: {}}", REST("scopes: [a]"), "", "match: \"HEAD /api/orders\"" },
 		{ ORDERS, REST("rateLimits: [10kPerMin]"), "", "lacks the limit \"10kPerMin\"" },
 		{ ORDERS, REST("scopes: []") ", {path: /*, undocumented: true, scopes: [a]}", "", "" },
-		{ ORDERS, REST("backendPath: /v1/*"), "", "add backendPath: \"/v1/orders\" to a rule with match: \"POST /api/orders\"" },
+		{ ORDERS, REST("backendPath: /v1/*"), "", "" },
+		{ "'/api/{a}.json': {get: {}}", REST("backendPath: /v1/*"), "", "add backendPath: " },
+		{ "'/api/{a}': {get: {}}, '/api/{b}': {get: {}}", REST("backendPath: /v1/*"), "", "count as one" },
+		{ ORDERS, REST("headers: {request: {remove: [A]}}"), "", "" },
 		{ ORDERS, REST("backendPath: /v1/*"), "{match: order, backendPath: /v1/orders}", "" },
 		{ ORDERS, REST("backends: [url: 'http://old/']"), "", "so this operation sends calls of the route /api/* to the API's backend" },
 		{ "'/{tenant}/orders': {post: {}}", REST(""), "", "would take calls that the document describes" },
 		{ ORDERS, REST(""), "{match: /api/admin/*, optional: true, scopes: [a]}", "does not apply to the calls below it" },
-		{ ORDERS, REST(""), "{match: GET /api/users, optional: true, hidden: true}", "warning: spec.operations[0].match: matches nothing" },
-		{ ORDERS, REST(""), "{match: absent, optional: true, scopes: [a]}", "that the route /api/* forwards" },
+		{ ORDERS, REST(""), "{match: GET /api/users, optional: true, hidden: true}", "" },
+		{ ORDERS, REST(""), "{match: absent, optional: true, scopes: [a]}", "" },
 		{ ORDERS, REST(""), "{match: GET /users, optional: true, hidden: true}", "" },
 		{ ORDERS, REST(""), "{match: GET /api/users, optional: true, timeoutSeconds: 5}", "" },
 	};
@@ -140,6 +143,10 @@ static void diff_follows_the_calls_between_the_document_and_the_route(void **sta
 	assert_reported(a, &found, "an operation is added", "");
 	found = diff(a, large, small);
 	assert_reported(a, &found, "", "go to the route /api/*, which does not validate them");
+	found = diff(a,
+		api_of(a, ORDERS "}, x-apim-removed: [GET /api/debug], x-end: {", REST(""), ""),
+		small);
+	assert_reported(a, &found, "", "GET /api/debug: was removed by an overlay");
 	found = diff(a, small, guarded);
 	assert_reported(a, &found, "", "calls that match both paths get 405");
 	found = diff(a, guarded, small);
@@ -165,19 +172,21 @@ static void diff_follows_the_omitted_methods_of_a_documented_path(void **state U
 static void a_release_cannot_leave_a_guarded_operation_to_the_route(void **state UNUSED)
 {
 	static const char *const examples[][3] = {
-		{ REST(""), "scopes: [a]", "GET /api/users: is no longer documented" },
-		{ REST(""), "hidden: true", "which lacks the setting hidden" },
-		{ REST(""), "timeoutSeconds: 5", "" },
-		{ REST("methods: [POST]"), "scopes: [a]", "" },
-		{ REST("") ", {path: /api/users/*, undocumented: true, scopes: [a]}", "scopes: [a]",
-			"" },
+		{ REST(""), "match: users, scopes: [a]",
+			"GET /api/users: is no longer documented" },
+		{ REST(""), "match: users, hidden: true", "which lacks the setting hidden" },
+		{ REST(""), "match: GET /api/users, scopes: [a]", "" },
+		{ REST(""), "match: GET /api/users, hidden: true", "" },
+		{ REST(""), "match: users, timeoutSeconds: 5", "" },
+		{ REST("methods: [POST]"), "match: users, scopes: [a]", "" },
+		{ REST("") ", {path: /api/users/*, undocumented: true, scopes: [a]}",
+			"match: users, scopes: [a]", "" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(examples); i++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
 		const char *const *e = examples[i];
-		const char *rule = arena_printf(
-			a, "operations: [{match: GET /api/users, optional: true, %s}]", e[1]);
+		const char *rule = arena_printf(a, "operations: [{optional: true, %s}]", e[1]);
 		const struct toolkit_inputs old = api_of(a, USERS, e[0], rule);
 		const struct toolkit_inputs fresh = api_of(a, ORDERS, e[0], rule);
 		struct toolkit_diagnostics found = { 0 };
