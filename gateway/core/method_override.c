@@ -1,7 +1,6 @@
 /* Many frameworks run a call with another method if a header or the query names one. The gateway
  * checks the call with its real method, so it forwards such a call only if that check also covers
  * the named method. */
-#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/stricter.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/http/backend_path.h"
@@ -78,12 +77,6 @@ static const struct contract_operation *call_route(
 	const struct contract_operation *op = path_operation(ret->path, method);
 
 	return op && op->rivals && backend_path_find_rival(d->a, op, ret) ? NULL : op;
-}
-
-/* A service or a hook may decide by the method, and sees only the real one. */
-static bool operation_is_judged(const struct contract_api *api, const struct contract_operation *op)
-{
-	return operation_asks_service(api, op) || api->hooks.request || op->hooks.request;
 }
 
 static bool method_is_served_alike(const struct decision *d, enum method method)

@@ -1,5 +1,6 @@
 #include "cli/manifests/review/changes.h"
 
+#include "cli/manifests/review/access.h"
 #include "cli/manifests/review/defaults.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/portal.h"
@@ -22,4 +23,5 @@ void changes_of_api(struct review *r, const struct inputs *in, const struct cont
 		return;
 	defaults_review_backends(r, contract);
 	proxying_review(r, in, contract);
+	access_review(r, in, contract);
 }

@@ -7,6 +7,7 @@
 #include "gateway/core/contract/stricter.h"
 
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
@@ -282,4 +283,9 @@ bool guards_are_shared(struct api_operation theirs, struct api_operation ours)
 	       !headers_are_stricter(theirs, ours) && !headers_are_stricter(ours, theirs) &&
 	       !hooks_are_stricter(&their_op->hooks, &our_op->hooks) &&
 	       limits_are_equal(their_op, our_op) && !validation_is_skipped(their_op, our_op);
+}
+
+bool operation_is_judged(const struct contract_api *api, const struct contract_operation *op)
+{
+	return operation_asks_service(api, op) || api->hooks.request || op->hooks.request;
 }

@@ -29,4 +29,7 @@ bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
  * `ours` may run as one of `theirs`. It does not consider the API's services and hooks. */
 bool guards_are_shared(struct api_operation theirs, struct api_operation ours);
 
+/* Returns whether a service or a request hook sees the calls. Either may decide by the method. */
+bool operation_is_judged(const struct contract_api *api, const struct contract_operation *op);
+
 #endif
