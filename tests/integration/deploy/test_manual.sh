@@ -21,10 +21,8 @@ test_1_the_values_for_production_render() {
 test_2_the_examples_of_the_readme_apply() {
 	helm install apim "$chart" --set registry.address=r.example,config.hpaMaxReplicas=7
 	crds_await crd --all
-	block README.md 'routes:' | kubectl apply -f -
-	block README.md 'definition:' >"$TMP/orders.yaml"
-	echo '{}' >"$TMP/openapi.json"
-	(cd "$TMP" && block README.md 'apply -f orders.yaml' | grep ^kubectl | bash -ex)
+	block README.md 'name: shop' | kubectl apply -f -
+	block README.md 'name: catalog' | sed "s/HASH/$(printf %064d 0)/" | kubectl apply -f -
 }
 
 uninstall() {

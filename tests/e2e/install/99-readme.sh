@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Runs the examples of the README, and the guide that puts several APIs on one host.
+# full (manual): it builds and rolls out many gateways, one after the other
+# shellcheck source=tests/e2e/lib.sh
+. "$(dirname "$(readlink -f "$0")")/../lib.sh"
+story "the examples of the README work as printed"
+
+PATH=$(readlink -f "$B/bin"):$PATH
+kubectl config view --flatten --minify >"$TMP/kubeconfig"
+export KUBECONFIG=$TMP/kubeconfig
+kubectl config set-context --current --namespace="$NS" >/dev/null
+apictl key new >"$TMP/key" 2>/dev/null
+KEY=$(sed -n 's/^key: //p' "$TMP/key")
+export KEY
+
+# block TEXT: the block of code in $page that has the text.
+block() {
+	awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' "$TREE/$page" |
+		sed "1d; s/HASH/$(grep -oE '[0-9a-f]{64}' "$TMP/key")/" | grep .
+}
+type_in() { env -C "$TMP" bash -eo pipefail -c "$(cat)"; }
+runs() { block "$1" | type_in; }
+backend
+
+page=README.md
+block 'name: catalog' >"$TMP/catalog.yaml"
+now "the partner's fourth call gets 429" prints "$(block '200 200')" runs 'apply -f catalog.yaml'
+block 'name: shop' | sed 's/orders-app:8000\|web:3000/products/; s|backendPath: /v1|backendPath: |' >"$TMP/shop.yaml"
+k apply -f "$TMP/shop.yaml" >/dev/null
+within 180 "the list of products is public" request 200 shop /api/products
+now "and the rest of the API is not" request 401 shop /api/orders
+k delete api catalog shop >/dev/null
+
+production=$NS-production
+kubectl create namespace "$production" >/dev/null
+afterwards "kubectl delete namespace $production --wait=false"
+document orders '!/products' '!/products/{id}' | give orders-swagger
+api orders
+document orders '!/products' | NS=$production give orders-swagger
+NS=$production api orders
+quietly_within 180 "staging is ready" ready orders
+NS=$production quietly_within 180 "production is ready" ready orders
+release() { block 'apictl promote' | sed "s/ staging/ $NS/; s/ production/ $production/" | type_in; }
+now "a release is promoted, watched and rolled back" prints '^orders  *[0-9]' release
+NS=$production now "and production says so" is orders RolledBack 'True *'
+
+page=docs/how-to/put-apis-on-one-host.md
+openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example -addext subjectAltName=DNS:shop.example \
+	-keyout "$TMP/tls.key" -out "$TMP/tls.crt" 2>/dev/null
+runs 'create secret' >/dev/null
+for name in web billing-app billing-v2-app; do k expose deployment products --name=$name --port=80 --target-port=8080 >/dev/null; done
+for text in 'kind: SharedGateway' '{name: site}' '{name: billing}' '{name: billing-v2}'; do block "$text" | k apply -f - >/dev/null; done
+now "the site and both versions are ready on one host" prints 'billing-v2  *True  *https://shop.example/billing/v2' runs 'apictl wait'
+printf 'cacert=%s\nresolve=shop.example:443:%s\n' "$TMP/tls.crt" "$(address site)" >"$HOME/.curlrc"
+within 60 "the site is open" prints Apples curl -sS https://shop.example/products
+now "the API is not" prints 401 curl -sS https://shop.example/billing/v2/products
+runs 'apictl top' >/dev/null 2>&1
+calls() { apictl top sharedgateway/shop --since 5m -o json | jq -Sc '.apis | map({(.name): (.calls - .refused)}) | add'; }
+within 60 "each call reaches the backend through its own API" prints '"billing":1,"billing-v2":1,"site":' calls
