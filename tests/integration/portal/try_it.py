@@ -89,7 +89,7 @@ def send_both_ways(person: Person) -> Request:
     """Returns the request that the backend has got from Send, and from the copied command too."""
     response = press_send(person)
     command = person.copy(ADDRESS)
-    assert "200 The backend answered" in response, (command, response)
+    assert "200 The backend answered" in response, (response, person.driver.get_log("browser"), command)
     output = execute("sh", "-c", command)
     assert len(received) == 2 and received[0] == received[1], (command, output, received)
     return received[0]
