@@ -36,7 +36,7 @@
  *       ownDefault: true                                   # forwardToken may pass its tokens on
  *       issuers:
  *         - issuer: https://wso2apim:32001/oauth2/token
- *           audience: http://org.wso2.apimgt/gateway      # absent or "": not checked
+ *           audience: http://org.wso2.apimgt/gateway      # optional; "*" accepts any
  *           claims: {client_id: [shop, kiosk]}
  *           scopePrefix: api://shop/
  *           sharedKey: shop-env/JWT_SECRET                 # a name in its file, instead of keys

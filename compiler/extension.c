@@ -267,6 +267,7 @@ void extensions_attach(struct model *m)
 	m->settings = extensions;
 	m->n_settings = ARRAY_LEN(extensions);
 	m->inherited.traffic = &m->contract.traffic;
+	m->inherited.all_scopes = true;
 }
 
 static bool name_has_our_prefix(const char *name)

@@ -107,8 +107,9 @@ struct toolkit_key {
 
 struct toolkit_issuer {
 	const char *issuer;   /* optional with a shared key */
-	const char *audience; /* NULL or "": not checked */
+	const char *audience; /* optional */
 	bool validate_subscription;
+	bool proxy_verifies_binding;
 	const struct toolkit_key *keys;
 	size_t n_keys;
 	const char *jwks_url; /* where the issuer publishes keys; optional */
@@ -134,10 +135,11 @@ struct toolkit_security {
 				 introspection endpoint, or SECURITY_SOAP_PATH of lib/api */
 	const struct toolkit_issuer *issuers;
 	size_t n_issuers;
-	const char *audience;	 /* "oauth"; NULL or "": not checked */
-	bool has_deny;		 /* its file has a deny list */
-	bool has_consumers;	 /* "apikey": its file has consumers, whose keys have scopes */
-	bool has_exact_endpoint; /* "oauth": endpoint is the Security's introspectionUrl */
+	const char *audience;	     /* "oauth"; NULL or "": not checked */
+	bool has_deny;		     /* its file has a deny list */
+	bool has_consumers;	     /* "apikey": its file has consumers, whose keys have scopes */
+	bool proxy_verifies_binding; /* "oauth" */
+	bool has_exact_endpoint;     /* "oauth": endpoint is the Security's introspectionUrl */
 	bool is_own_default; /* the default Security is the namespace's, so an API may forward its
 				tokens */
 	const struct json *deny; /* the deny list, only for warnings; NULL if it is not known */
@@ -260,12 +262,15 @@ struct toolkit_scan {
 	bool needs_default_security;  /* an operation names nothing usable; also true while any
 					 scheme stands for it */
 	bool has_unnamed_security;    /* an operation names no scheme at all */
-	struct toolkit_names defaulted;	   /* all names that the default Security can replace */
-	const char *default_security;	   /* a policy's, in place of the operator's; NULL: none */
-	struct toolkit_names endpoints;	   /* TargetEndpoints, "name" or "name.namespace" */
-	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
-	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
-	struct toolkit_names scopes;	   /* of all operations, including hidden ones */
+	struct toolkit_names defaulted;	  /* all names that the default Security can replace */
+	const char *default_security;	  /* a policy's, in place of the operator's; NULL: none */
+	struct toolkit_names endpoints;	  /* TargetEndpoints, "name" or "name.namespace" */
+	struct toolkit_names tiers;	  /* throttling tiers but "Unlimited" */
+	struct toolkit_names rate_limits; /* those of them that must exist: of rateLimits */
+	struct toolkit_names scopes;	  /* of all operations, including hidden ones */
+	/* The first operation that lists several scopes without x-wso2-scopes, or NULL. */
+	const char *unconfirmed_scopes;
+	bool accepts_any_scope;		   /* an operation has x-wso2-scopes: any */
 	bool forwards_token;		   /* forwardToken applies to any document */
 	size_t n_with_cost;		   /* documents to which the setting `cost` applies */
 	uint32_t longest_timeout_ms;	   /* of all operations; 0 if none sets a timeout */

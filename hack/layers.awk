@@ -34,7 +34,7 @@ BEGIN {
 	may["portal/site"] = "lib/base lib/json lib/api portal/"
 	may["portal/usage"] = "lib/base lib/json lib/api portal/core gateway/core/auth/live/"
 	may["compiler"] = "lib/base lib/json lib/yaml lib/x509 lib/api gateway/core gateway/schema gateway/hook/hook.h"
-	may["gateway/core"] = "lib/base lib/json lib/x509 gateway/schema"
+	may["gateway/core"] = "lib/base lib/json lib/x509 lib/api/caller/admission.h gateway/schema"
 	may["gateway/schema"] = "lib/base lib/json"
 	may["gateway/usage"] = "gateway/core gateway/shared lib/base lib/json lib/api lib/msg lib/bus"
 	may["gateway/copy"] = "lib/json/json.h"

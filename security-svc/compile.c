@@ -104,7 +104,7 @@ static void add_key(
 			secret);
 	c->out->has_certificates = true;
 	*k = (struct security_key){ cert.key_id, cert.public_key_pem, cert.not_before,
-		cert.not_after };
+		cert.not_after, c->out->policy.type == SECURITY_JWT ? secret : NULL };
 	if (!has_key(&e->keys, k->id))
 		vec_add(c->arena, &e->keys, k);
 	if (c->out->policy.type == SECURITY_JWT && str_eq(k->id, SECURITY_SAMPLE_KEY))
@@ -112,6 +112,16 @@ static void add_key(
 	*dates = (struct compiled_cert){ secret, cert.not_before, cert.not_after };
 	if (cert.not_before != 0 || cert.not_after != 0)
 		vec_add(c->arena, &c->out->certs, dates);
+}
+
+const char *compile_key_id(const struct world *w, const char *secret)
+{
+	struct compiled out = { 0 };
+	struct compiler c = { .arena = w->arena, .world = w, .out = &out };
+	struct cert cert;
+
+	str_init(&c.problems, w->arena, MAX_PROBLEMS);
+	return read_cert(&c, secret, &cert) ? cert.key_id : NULL;
 }
 
 /* Other Securities trust what their owners name. An unreadable certificate is a problem, which
@@ -268,6 +278,7 @@ static bool same_issuer(const struct security_policy_entry *x, const struct secu
 	       (x->claims ? json_equal(x->claims, y->claims) : !entry_claims(y)) &&
 	       str_eq(x->scope_prefix, y->scope_prefix) &&
 	       x->validate_subscription == y->validate_subscription &&
+	       x->proxy_verifies_binding == y->proxy_verifies_binding &&
 	       x->uses_discovery == security_entry_uses_discovery(SECURITY_JWT, y) &&
 	       (!x->jwks_url || !y->jwks_url || str_eq(x->jwks_url, y->jwks_url));
 }
@@ -290,11 +301,12 @@ static struct security_policy_entry *entry_for(
 	return made;
 }
 
-/* What is asked there stands in the URL. */
-static const char *endpoint_of(struct arena *a, const struct security_entry *e)
+const char *compile_endpoint(struct arena *a, const struct security_entry *e)
 {
 	size_t n = e->endpoint ? strlen(e->endpoint) : 0;
 
+	if (e->introspection_url)
+		return e->introspection_url;
 	if (n == 0 || e->external || str_ends(e->endpoint, SECURITY_SOAP_PATH))
 		return e->endpoint;
 	while (n > 0 && e->endpoint[n - 1] == '/')
@@ -310,6 +322,8 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 		to->issuer = e->issuer;
 	if (s->type != SECURITY_BASIC)
 		to->audience = e->audience;
+	if (s->type == SECURITY_JWT || s->type == SECURITY_OAUTH)
+		to->proxy_verifies_binding = e->proxy_verifies_binding;
 	if (s->type == SECURITY_JWT) {
 		to->validate_subscription = e->validate_subscription;
 		to->claims = entry_claims(e);
@@ -324,8 +338,7 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 	}
 	if (s->type == SECURITY_OAUTH) {
 		to->has_exact_endpoint = e->introspection_url != NULL;
-		to->endpoint =
-			e->introspection_url ? e->introspection_url : endpoint_of(c->arena, e);
+		to->endpoint = compile_endpoint(c->arena, e);
 	}
 	if (e->certificate && (s->type == SECURITY_JWT || s->type == SECURITY_OAUTH))
 		add_key(c, e, to);

@@ -43,6 +43,12 @@ void compile(struct arena *a, const struct world *w, const struct security *s, s
  * missing or invalid. */
 bool compile_user(const struct world *w, const char *secret, struct security_policy_entry *ret);
 
+/* Returns the id of the key in a certificate's Secret, or NULL if that is missing or invalid. */
+const char *compile_key_id(const struct world *w, const char *secret);
+
+/* Returns the key manager's URL as a policy has it. Its ending selects SOAP. */
+const char *compile_endpoint(struct arena *a, const struct security_entry *e);
+
 /* Returns the key that signs the API keys of the world's Security, or NULL if the installation's
  * secret is missing or invalid. */
 const char *compile_signing_key(const struct world *w);

@@ -277,12 +277,6 @@ static void shared_keys_check(
 		if (why)
 			finding_add(&f, FINDING_INVALID_FIELD, field_path(&f, e->path, "sharedKey"),
 				"Secret \"%s\" %s", e->shared_key->secret, why);
-		if (str_empty(e->audience) && json_len(e->claims) == 0)
-			vec_add(r->a, &r->diagnostics->notes,
-				arena_printf(r->a,
-					"note: %s, %s: accepts every token that the key signs, including refresh tokens and public keys such as Supabase's; set audience, or claims such as {token_type: [access]}",
-					manifest_place(r->a, m).path,
-					field_path(&f, e->path, "sharedKey")));
 	}
 	findings_report(r, manifest_place(r->a, m), &f);
 }

@@ -286,6 +286,7 @@ static void put_operation(
 	to->examples = arena_alloc(k->a, (from->examples.n + 1) * sizeof(*to->examples));
 	vec_foreach (const struct contract_example *, e, &from->examples)
 		to->examples[to->n_examples++] = *e;
+	to->all_scopes = false;
 	if (!model_checks_credentials(from))
 		return;
 	to->n_scopes = from->scopes->n;
@@ -293,6 +294,9 @@ static void put_operation(
 	for (size_t i = 0; i < to->n_scopes; i++)
 		to->scopes[i] = from->scopes->at[i];
 	issuers_accepted(k->issuers, from, to);
+	/* Alternatives with one scope each are shown as "a or b". */
+	to->all_scopes = from->contract.all_scopes &&
+			 (from->required_scopes || operation_combines_scopes(to));
 }
 
 /* Returns how the document ends the operation's path (enum path_ending). */

@@ -331,6 +331,8 @@ static bool put_key_manager(
 	to->key_manager = m.asked;
 	to->has_exact_url = from->has_exact_endpoint;
 	to->is_soap = m.is_soap;
+	to->endpoint = from->endpoint;
+	to->proxy_verifies_binding = from->proxy_verifies_binding;
 	to->audience = str_empty(from->audience) || m.is_soap ? NULL : from->audience;
 	if (str_empty(from->audience) != m.is_soap)
 		reader_warn(s->whole, "AudienceNotChecked", (struct place){ .path = from->name },

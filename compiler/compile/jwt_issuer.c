@@ -111,6 +111,7 @@ void jwt_issuer_put(struct reader *r, const struct toolkit_security *security, s
 	to->issuer = to->ignores_iss ? security->name : from->issuer;
 	to->audience = str_empty(from->audience) ? NULL : from->audience;
 	to->validate_subscription = from->validate_subscription;
+	to->proxy_verifies_binding = from->proxy_verifies_binding;
 	to->claims = claim_rules_read(
 		r, (struct place){ .path = arena_printf(
 					   r->a, "%s.issuers[%zu].claims", security->name, number),

@@ -115,15 +115,6 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 			n->scheme, n->security->name, type);
 }
 
-static void key_scopes_warn(struct reader *r, const struct model_name *n)
-{
-	if (str_eq(n->scheme, "apiKey") && n->scopes.n > 0 && !n->place.is_field &&
-		!reader_has_reported_at(r, "ScopeDropped", n->name))
-		reader_warn(r, "ScopeDropped", n->place,
-			"issued API keys have no scopes, so these are not checked; "
-			"declare spec.consumers in the scheme's Security, or remove the scopes");
-}
-
 const struct toolkit_security *security_of_name(
 	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n)
 {
@@ -141,8 +132,6 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 	n->security = security_of_name(r->a, in, n);
 	if (n->security) {
 		type_mismatch_warn(r, n);
-		if (security_lacks_scopes(n->security))
-			key_scopes_warn(r, n);
 	} else if (scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_may_get_stand_in(n);
@@ -189,13 +178,10 @@ static bool scheme_reads_auth_header(const struct model_name *n)
 	return n->scheme && !word_is_close(n->scheme, "apiKey");
 }
 
-void requirements_check(struct reader *r, const struct toolkit_inputs *in, struct model_security *s)
+void requirements_check(struct reader *r, struct model_security *s)
 {
 	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
 		return; /* reported by security_of */
-	vec_foreach (const struct model_name *, n, &s->names)
-		if (!security_has_consumers(security_of_name(r->a, in, n)))
-			key_scopes_warn(r, n);
 	vec_foreach (const struct model_name *, x, &s->names)
 		vec_foreach (const struct model_name *, y, &s->names)
 			if (x != y && x->entry == y->entry && scheme_reads_auth_header(x) &&
@@ -307,16 +293,19 @@ static bool scopes_are_overridden(const struct model_operation *op)
 	return op->scopes != &op->security->scopes;
 }
 
-/* Returns whether an API key needs the scope. Together with a token, a key needs only the scopes
- * that the document lists for it. */
+/* Returns whether an API key needs the scope. Together with a token, a consumer's key needs only
+ * the scopes that the document lists for it, and an issued key needs none. */
 static bool key_needs_scope(
 	const struct model_operation *op, const struct model_name *n, const char *scope)
 {
-	if (!n->security->has_consumers)
+	const bool is_alone = entry_of(op->security, n->entry).others == 0;
+
+	/* An issued key has no scopes, so it is refused where its own scheme lists any. */
+	if (!n->security->has_consumers && (!is_alone || n->scopes.n == 0))
 		return false;
 	/* Scopes from x-scope or a rule apply to a key if its entry has only keys. */
 	if (scopes_are_overridden(op))
-		return entry_of(op->security, n->entry).others == 0;
+		return is_alone;
 	return name_has_scope(n, scope);
 }
 

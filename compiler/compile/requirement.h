@@ -17,8 +17,7 @@ void requirements_resolve(
 	struct reader *r, const struct toolkit_inputs *in, struct model_security *s);
 
 /* Reports only the warnings of requirements_resolve that need no Security to exist. */
-void requirements_check(
-	struct reader *r, const struct toolkit_inputs *in, struct model_security *s);
+void requirements_check(struct reader *r, struct model_security *s);
 
 /* Writes the operation's requirements into `to`. to->issuers and to->schemes must already be set,
  * and hold indexes into the arrays `issuers` and `schemes`. */

@@ -22,6 +22,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 /* Names as they are found, with repetitions. */
 struct found {
@@ -66,6 +67,19 @@ static uint32_t operation_timeout_ms(const struct model_operation *op)
 					   : op->production->contract.timeout_ms;
 }
 
+/* Returns whether a caller needs several of the document's scopes only by default. */
+static bool scopes_are_unconfirmed(const struct model *m, const struct model_operation *op)
+{
+	if (!op->declared_security || op->required_scopes || json_get(op->place.at, "x-scope") ||
+		json_get(op->place.at, "x-wso2-scopes") ||
+		json_get(m->reader.root, "x-wso2-scopes"))
+		return false;
+	vec_foreach (const struct model_name *, n, &op->declared_security->names)
+		if (n->scopes.n > 1)
+			return true;
+	return false;
+}
+
 static void add_operation(struct arena *a, const struct model *m, const struct model_operation *op,
 	struct found *f, struct toolkit_scan *ret)
 {
@@ -75,6 +89,10 @@ static void add_operation(struct arena *a, const struct model *m, const struct m
 		add(a, &f->tiers, op->tier.name);
 	if (!model_checks_credentials(op))
 		return;
+	ret->accepts_any_scope |= !op->contract.all_scopes;
+	if (!ret->unconfirmed_scopes && scopes_are_unconfirmed(m, op))
+		ret->unconfirmed_scopes =
+			arena_printf(a, "%s %.200s", method_name(op->method), op->template);
 	if (!op->security || op->security->names.n == 0) {
 		ret->needs_default_security = true;
 		ret->has_unnamed_security = true;

@@ -23,10 +23,22 @@ bool security_scopes_are_replaced(const struct model_operation *op)
 	return op->required_scopes || json_get(op->place.at, "x-scope");
 }
 
+static bool scopes_are_present(const struct vec *scopes, const struct vec *present)
+{
+	vec_foreach (const char *, scope, scopes)
+		if (!vec_has_str(present, scope))
+			return false;
+	return true;
+}
+
 const char *security_scope_lacking(const struct model_operation *op, const struct vec *present)
 {
 	const char *lacking = NULL;
 
+	if (op->security && !security_scopes_are_replaced(op))
+		vec_foreach (const struct model_name *, n, &op->security->names)
+			if (n->scopes.n > 0 && scopes_are_present(&n->scopes, present))
+				return NULL; /* op->scopes has those of all alternatives */
 	vec_foreach (const char *, scope, op->scopes) {
 		const bool is_present = vec_has_str(present, scope);
 

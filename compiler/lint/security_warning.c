@@ -93,21 +93,6 @@ static void list_check(struct reader *r, const struct model_operation *op)
 					: "{} does not make credentials optional");
 }
 
-/* Warns that any one of several listed scopes is enough, whereas OpenAPI requires all. */
-static void any_scope_check(struct reader *r, const struct model_operation *op)
-{
-	const struct model_security *s = op->security;
-
-	if (json_get(op->place.at, "x-wso2-scopes") || json_get(r->root, "x-wso2-scopes") ||
-		json_get(op->place.at, "x-scope"))
-		return;
-	vec_foreach (const struct model_name *, n, &s->names)
-		if (n->scopes.n > 1 && !reader_has_reported(r, "AnyScopeSuffices"))
-			reader_warn(r, "AnyScopeSuffices", n->place,
-				"any one of the listed scopes is enough; add x-wso2-scopes: all to require all, or "
-				"x-wso2-scopes: any to confirm this");
-}
-
 void security_warning_check(struct model *m, const struct model_operation *op)
 {
 	struct reader *r = &m->reader;
@@ -121,8 +106,6 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 	/* Skip the checks of the document's schemes and scopes if the API replaces them. */
 	if (!model_securities(m, op))
 		list_check(r, op);
-	if (op->security && !op->required_scopes)
-		any_scope_check(r, op);
 	if (security_is_required(m, op))
 		scope_check(m, op);
 	auth_type_check(r, op);

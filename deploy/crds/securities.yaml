@@ -96,8 +96,13 @@ spec:
                       audience:
                         type: string
                         description: >-
-                          The aud claim that tokens must carry. If omitted, the audience is not checked. Applies to types JWT,
-                          Oauth and apiKey.
+                          The aud claim that tokens must carry, or "*" for any. Without audience, claims and validateSubscription,
+                          a JWT must name no audience, or http://org.wso2.apimgt/gateway. Applies to types JWT, Oauth and apiKey.
+                      proxyVerifiesBinding:
+                        type: boolean
+                        description: >-
+                          States that a proxy in front of the gateway verifies the binding of tokens (the claim cnf), so that the
+                          gateway does not. Applies to types JWT and Oauth.
                       validateSubscription:
                         type: boolean
                         description: Accept only tokens of applications that subscribe to the API. Applies to type JWT.
@@ -173,6 +178,9 @@ spec:
                   description: Shorthand for the same field in a single securityConfig entry.
                 audience:
                   type: string
+                  description: Shorthand for the same field in a single securityConfig entry.
+                proxyVerifiesBinding:
+                  type: boolean
                   description: Shorthand for the same field in a single securityConfig entry.
                 claims:
                   type: object

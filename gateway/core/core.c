@@ -24,7 +24,6 @@
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/core/http/slashes.h"
-#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mcp/endpoint.h"
 #include "gateway/core/mock.h"
@@ -149,11 +148,6 @@ void core_stats(const struct core *core, struct core_stats *ret)
 
 /* ---- steps ---- */
 
-static bool api_admits_source(const struct contract_api *api, const struct core_request *r)
-{
-	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
-}
-
 static bool target_is_clear(struct decision *d)
 {
 	enum method method = d->request->method;
@@ -178,8 +172,8 @@ static bool target_is_clear(struct decision *d)
 	refusal = route_refusal(d->a, d->core->routes, &d->route, &d->target, method);
 	/* Only an address that may call the API learns about its settings. */
 	if (refusal)
-		return bad_path_refuse(
-			d, refusal, d->route.api && api_admits_source(d->route.api, d->request));
+		return bad_path_refuse(d, refusal,
+			d->route.api && decision_passes_ranges(d, d->route.api->source_ranges));
 	/* A proxy that decodes twice would have routed this path as another member's. The path of a
 	 * tool call has passed no proxy. */
 	if (d->core->is_member && !d->mcp && target_hides_dot_segment(d->a, &d->target))
@@ -206,12 +200,13 @@ static bool source_is_allowed(struct decision *d)
 	const struct contract *c = d->core->contract;
 	const struct contract_api *api = d->route.api;
 
-	if ((api && api_admits_source(api, d->request)) || route_is_health(&d->route, &d->target))
+	if ((api && decision_passes_ranges(d, api->source_ranges)) ||
+		route_is_health(&d->route, &d->target))
 		return true;
 	if (c->n_apis == 0)
 		return true;
 	for (size_t i = 0; !api && i < c->n_apis; i++)
-		if (api_admits_source(&c->apis[i], d->request))
+		if (decision_passes_ranges(d, c->apis[i].source_ranges))
 			return true;
 	d->verdict->api = api;
 	if (api)
@@ -320,7 +315,7 @@ static bool operation_has_its_guards(struct decision *d)
 
 static bool source_may_call_operation(struct decision *d)
 {
-	return operation_admits_source(d->verdict->operation, d->request->client) ||
+	return decision_passes_ranges(d, d->verdict->operation->source_ranges) ||
 	       decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 

@@ -4,8 +4,11 @@
 #include <strings.h>
 
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/credentials.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/source_ranges.h"
+#include "lib/base/arena.h"
 
 bool decision_refuse(struct decision *d, enum refusal_id refusal)
 {
@@ -18,6 +21,36 @@ bool decision_refuse_audience(
 {
 	d->verdict->detail = claim_mismatch_text(d->a, "aud", t->audience, expected);
 	return decision_refuse(d, REFUSAL_AUDIENCE);
+}
+
+bool decision_refuse_closed(struct decision *d, const char *security, const char *closure)
+{
+	d->verdict->detail = arena_printf(d->a, "Security %s %s", security, closure);
+	return decision_refuse(d, REFUSAL_SECURITY_CLOSED);
+}
+
+bool decision_may_use_scheme(struct decision *d, size_t scheme)
+{
+	const struct contract *c = d->core->contract;
+	const char *closure = credentials_closure(d->core->credentials, c, scheme);
+
+	return !closure || decision_refuse_closed(d, c->schemes[scheme].security, closure);
+}
+
+bool decision_passes_ranges(const struct decision *d, const struct source_ranges *ranges)
+{
+	const struct core_request *r = d->request;
+
+	if (!ranges)
+		return true;
+	if (!source_ranges_admit(ranges, r->client))
+		return false;
+	if (r->peer.n == 0 || source_ranges_admit(ranges, r->peer))
+		return true;
+	d->verdict->detail = arena_printf(d->a,
+		"the connection comes from %.*s; if that is your proxy, set trustedProxies in ConfigMap controller-config",
+		(int)r->peer.n, r->peer.at);
+	return false;
 }
 
 void decision_forget_refusal(struct decision *d)

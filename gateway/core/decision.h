@@ -78,6 +78,16 @@ bool decision_refuse(struct decision *d, enum refusal_id refusal);
 bool decision_refuse_audience(
 	struct decision *d, const struct token *t, const struct contract_words *expected);
 
+/* The same for the credentials of a Security that admits nobody, and tells the log why. */
+bool decision_refuse_closed(struct decision *d, const char *security, const char *closure);
+
+/* Returns false, and refuses the request, if the scheme's Security admits nobody. */
+bool decision_may_use_scheme(struct decision *d, size_t scheme);
+
+/* Returns whether the request's addresses pass the ranges, which may be NULL. If only the
+ * connection's address fails, the verdict's detail names the remedy. */
+bool decision_passes_ranges(const struct decision *d, const struct source_ranges *ranges);
+
 /* For another try: what is known of the request stays. */
 void decision_forget_refusal(struct decision *d);
 

@@ -34,8 +34,13 @@ struct core_request {
 	bool (*poll)(void *arg, struct wait *w);
 	/* Returns false if the gateway has no room for a call of the operation. May be NULL. */
 	bool (*admit)(void *arg, const struct contract_operation *operation);
+	/* Returns the SHA-256 of the client's certificate in base64url, or NULL if the client has
+	 * shown none. May be NULL. */
+	const char *(*thumbprint)(void *arg, struct arena *a);
 	void *arg;
-	struct span client;	 /* the client's IP address; see address_of_client */
+	struct span client; /* the client's IP address; see address_of_client */
+	/* The connection's address if it has to pass `sourceRanges`, too. Otherwise it is empty. */
+	struct span peer;
 	struct span id;		 /* X-Request-ID, as the backend gets it */
 	bool is_tls;		 /* the connection to the gateway */
 	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */

@@ -210,6 +210,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "TLS_DIR", around->user_key ? s->tls_dir : s->run_dir },
 		{ "TOKEN_SERVER", c->token_port != 0 ? arena_printf(a, TOKEN_SERVER, tokens) : "" },
 		{ "TRUST", trust_text(a, around->trust) },
+		{ "CHECK_PEER", number_text(a, s->checks_peer) },
 		{ "TRUSTED_PROXIES", number_text(a, s->trusted_proxies) },
 		{ "USAGE", s->usage_url ? arena_printf(a, "apim_usage %s;", s->run_dir) : "" },
 		{ "USER", around->is_root ? "user root;" : "" },

@@ -58,6 +58,7 @@ static const struct {
 	{ "GATEWAY_DRAIN_SECONDS", offsetof(struct settings, drain_s) },
 	{ "GATEWAY_LIMIT_COUNTERS", offsetof(struct settings, limit_counters) },
 	{ "GATEWAY_TRUSTED_PROXIES", offsetof(struct settings, trusted_proxies) },
+	{ "GATEWAY_CHECK_PEER", offsetof(struct settings, checks_peer) },
 	{ "GATEWAY_CLIENT_BUDGET", offsetof(struct settings, client_budget) },
 	{ "GATEWAY_REPLICAS_PORT", offsetof(struct settings, replicas_port) },
 	{ "GATEWAY_HTTPS_ONLY", offsetof(struct settings, https_only) },

@@ -34,6 +34,7 @@
  * - GATEWAY_LIMIT_COUNTERS (65536): how many counters of rate limits are kept, 80 bytes each; with
  *   other replicas 240
  * - GATEWAY_TRUSTED_PROXIES (0): how many proxies in front append to X-Forwarded-For
+ * - GATEWAY_CHECK_PEER (0): 1 applies sourceRanges to the connection's address, too
  * - GATEWAY_CLIENT_BUDGET (100): percent of the usual budget of a client address; 0: no budgets
  * - GATEWAY_REPLICAS: the name whose addresses are those of all replicas, which share their limits
  * - GATEWAY_REPLICAS_ADDRESS: the one of this replica; has to be set with GATEWAY_REPLICAS
@@ -103,6 +104,7 @@ struct settings {
 	unsigned int drain_s;
 	unsigned int limit_counters;
 	unsigned int trusted_proxies;
+	unsigned int checks_peer;
 	unsigned int client_budget;
 	unsigned int replicas_port;
 	unsigned int https_only;

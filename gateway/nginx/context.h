@@ -13,13 +13,12 @@ struct ctx {
 	void *features[FEATURES]; /* each feature's private state; see ctx_state */
 
 	/* The request, as request.c finds it. */
-	struct span id;		   /* X-Request-ID */
-	struct span client;	   /* the client's IP address */
-	struct span forwarded_for; /* X-Forwarded-For as received; set only with a response cache */
-	ngx_uint_t http_version;   /* of the client */
-	size_t head_bytes;	   /* the memory that the request line and headers take */
-	bool is_https;	     /* the caller's scheme, which a trusted proxy may have reported */
-	bool lacks_revision; /* its member serves none, so `apim` is the default member's */
+	struct span id;		 /* X-Request-ID */
+	struct span client;	 /* the client's IP address */
+	ngx_uint_t http_version; /* of the client */
+	size_t head_bytes;	 /* the memory that the request line and headers take */
+	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
+	bool lacks_revision;	 /* its member serves none, so `apim` is the default member's */
 	bool is_websocket;
 	bool is_grpc;
 	bool has_gzip_etag; /* in If-Match or If-None-Match; see compression.c */

@@ -154,13 +154,16 @@ static bool file_is_optional(const struct watched_file *f)
 static bool file_fail(struct watched_file *f)
 {
 	const bool is_absent = f->err.code == ERR_NOT_FOUND;
-	const bool is_of_member = f->member->name != NULL;
+	/* The last contents would admit callers of a Security's former type, or those whom a list
+	 * that is too large denies. */
+	const bool ends_access = (is_absent && f->member->name) || f->err.code == ERR_CONFLICT ||
+				 f->err.code == ERR_LIMIT;
 
 	if (!file_is_optional(f) || !is_absent)
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s%s",
 			f->kind == FILE_SIGNING_KEY ? "key of backend JWTs" : "credentials",
 			f->path, f->err.msg, f->member->log_suffix);
-	if (f->contents && !(is_absent && is_of_member))
+	if (f->contents && !ends_access)
 		return false;
 	contents_release(f->contents);
 	f->contents = NULL;

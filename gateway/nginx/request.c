@@ -29,6 +29,7 @@
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/trace.h"
+#include "gateway/nginx/variable.h"
 #include "gateway/nginx/wait.h"
 
 enum {
@@ -134,15 +135,15 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const bool fits = headers_fit(r, m, &ctx->head_bytes);
+	struct span forwarded_for;
 
 	revocation_files_catch_up(m);
 	compat_http2_batch_writes(r);
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
-	ctx->client = client_address(r, ctx->arena);
+	ctx->client = client_address(r, ctx->arena, &forwarded_for);
 	ctx->is_https = client_uses_https(r, ctx->arena);
-	if (m->contract->caches_responses)
-		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
+	variable_set_forwarded_for(r, forwarded_for);
 	if (m->contract->compresses)
 		compression_restore_etags(r, ctx);
 	/* Before all guards, but a client must not remove its proxy's X-Forwarded-For. */
@@ -172,12 +173,15 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.headers = headers_collect,
 		.poll = wait_poll,
 		.admit = request_admit,
+		.thumbprint = client_thumbprint,
 		.arg = r,
 		.is_tls = client_is_tls(r),
 		.is_https = ctx->is_https,
 		.is_for_key_manager = apim_location_of(r)->tokens,
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,
+		.peer = apim_root_of(r)->checks_peer ? span_of_ngx(&r->connection->addr_text)
+						     : span_of(""),
 		.id = ctx->id,
 		.now_s = ngx_time(),
 		.content_length = r->headers_in.content_length_n,

@@ -43,6 +43,7 @@ static const struct kind_info kinds[KIND_COUNT] = {
 		NULL },
 	[KIND_CLUSTER_ROLE] = { "ClusterRole", "rbac.authorization.k8s.io/v1", "clusterroles",
 		NULL },
+	[KIND_NAMESPACE] = { "Namespace", "v1", "namespaces", NULL },
 	[KIND_GATEWAY] = { "KubernetesGateway", "gateway.networking.k8s.io/v1", "gateways", NULL },
 	[KIND_HTTP_ROUTE] = { "HTTPRoute", "gateway.networking.k8s.io/v1", "httproutes", NULL },
 	[KIND_BACKEND_TLS_POLICY] = { "BackendTLSPolicy", "gateway.networking.k8s.io/v1",
@@ -93,5 +94,5 @@ bool kind_is_ours(enum kind kind)
 bool kind_is_cluster_scoped(enum kind kind)
 {
 	return kind == KIND_EVENT_SUBSCRIBER || kind == KIND_CLUSTER_ROLE ||
-	       kind == KIND_API_POLICY;
+	       kind == KIND_NAMESPACE || kind == KIND_API_POLICY;
 }

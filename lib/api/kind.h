@@ -36,6 +36,7 @@ enum kind {
 	KIND_NETWORK_POLICY,
 	KIND_ROLE_BINDING,
 	KIND_CLUSTER_ROLE, /* cluster-scoped */
+	KIND_NAMESPACE,	   /* cluster-scoped; a world files it under its own name */
 	KIND_GATEWAY,	   /* this and the next two: of the Gateway API */
 	KIND_HTTP_ROUTE,
 	KIND_BACKEND_TLS_POLICY,

@@ -46,6 +46,8 @@ static const struct field entry_fields[] = {
 		FIELD_BOOL, 0, 0, 0 },
 	{ "validateAllowedAPIs", offsetof(struct security_entry, validate_allowed_apis), FIELD_BOOL,
 		0, 0, 0 },
+	{ "proxyVerifiesBinding", offsetof(struct security_entry, proxy_verifies_binding),
+		FIELD_BOOL, 0, 0, 0 },
 };
 
 static const struct field shared_key_fields[] = {
@@ -90,6 +92,7 @@ static const struct use {
 	{ "scopePrefix", JWT },
 	{ "validateSubscription", JWT },
 	{ "validateAllowedAPIs", APIKEY },
+	{ "proxyVerifiesBinding", JWT | OAUTH },
 };
 
 const char *security_type_name(enum security_type type)
@@ -132,6 +135,11 @@ bool security_entry_uses_discovery(enum security_type type, const struct securit
 {
 	return type == SECURITY_JWT && !e->certificate && !e->jwks_url && !e->shared_key &&
 	       e->issuer && security_is_url(e->issuer) && !strpbrk(e->issuer, "?#");
+}
+
+bool security_entry_has_default_audience(const struct security_entry *e)
+{
+	return str_empty(e->audience) && json_len(e->claims) == 0 && !e->validate_subscription;
 }
 
 const char *shared_key_name(struct arena *a, const struct shared_key_ref *ref)
@@ -358,7 +366,7 @@ void security_decode(
 		return;
 	}
 	decode_type(spec, ret, f);
-	ret->deny = deny_decode(f, spec);
+	ret->deny = deny_decode(f, spec, &ret->is_deny_too_large);
 	if (ret->type == SECURITY_APIKEY)
 		ret->consumers = consumers_decode(f, spec);
 	else if (ret->type != SECURITY_UNKNOWN && field_given(spec, "consumers"))

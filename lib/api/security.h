@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/api/caller/admission.h"
 #include "lib/api/caller/consumers.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
@@ -56,12 +57,14 @@ struct security_entry {
 	const char *scope_prefix;
 	bool validate_subscription;
 	bool validate_allowed_apis;
+	bool proxy_verifies_binding;
 };
 
 struct security {
 	enum security_type type;
 	struct vec entries; /* struct security_entry *: securityConfig, or the flat fields as one */
 	const struct json *deny; /* see deny_decode */
+	bool is_deny_too_large;
 	struct consumers consumers;
 };
 
@@ -72,6 +75,10 @@ void security_decode(
 /* A JWT entry without certificate, jwksURL and sharedKey, whose issuer is a URL without a query.
  * Its keys are found by OpenID discovery. */
 bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e);
+
+/* Returns whether a JWT entry has no field that selects its tokens. It then accepts only those that
+ * name no audience, or SECURITY_GATEWAY_AUDIENCE. */
+bool security_entry_has_default_audience(const struct security_entry *e);
 
 /* An absolute one, http or https. */
 bool security_is_url(const char *url);
@@ -99,6 +106,7 @@ struct security_key {
 	const char *pem;    /* SubjectPublicKeyInfo */
 	int64_t not_before; /* seconds since 1970; 0 and 0: no dates known */
 	int64_t not_after;
+	const char *secret; /* the Secret that it came from, or NULL if that is unknown */
 };
 
 /* The id of the certificate in deploy/controller-configs/default_security_cr.yaml. Every WSO2 API
@@ -131,6 +139,7 @@ struct security_policy_entry {
 	const char *scope_prefix;
 	bool validate_subscription;
 	bool validate_allowed_apis;
+	bool proxy_verifies_binding;
 	/* jwks_url is the issuer then. An api-svc that does not know this flag finds no key there,
 	 * and its gateways refuse all tokens. Without a URL, it might take the default Security
 	 * instead. */
@@ -143,7 +152,15 @@ struct security_policy {
 	struct vec entries;	      /* struct security_policy_entry * */
 	const struct json *deny;      /* as decoded; NULL: nobody */
 	const struct json *consumers; /* the same. Unless it is NULL, no entry admits a key */
+	const char *closure;	      /* why it admits nobody, or NULL */
 };
+
+/* Returns the policy in `text` with this closure, and without any credentials. The deny list is
+ * kept, unless it is the reason. Returns NULL if the text is no policy. */
+const char *security_policy_close(struct arena *a, const char *text, const char *closure);
+
+/* Returns the policy without its secrets: the type, the deny list, and the issuers of type jwt. */
+struct json *security_policy_public_json(struct arena *a, const struct security_policy *p);
 
 /* A user's password as gateways get it: "@sha256:{hex}". One that is a hash already, @sha256:{hex},
  * @sha384:{hex} or @sha512:{hex}, stays as it is. NULL: an invalid hash. */

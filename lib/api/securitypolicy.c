@@ -34,6 +34,8 @@ static const struct field entry_fields[] = {
 		FIELD_BOOL, 0, 0, 0 },
 	{ "validateAllowedAPIs", offsetof(struct security_policy_entry, validate_allowed_apis),
 		FIELD_BOOL, 0, 0, 0 },
+	{ "proxyVerifiesBinding", offsetof(struct security_policy_entry, proxy_verifies_binding),
+		FIELD_BOOL, 0, 0, 0 },
 	{ "discovery", offsetof(struct security_policy_entry, uses_discovery), FIELD_BOOL, 0, 0,
 		0 },
 };
@@ -45,6 +47,7 @@ static const struct field key_fields[] = {
 		INT64_MAX },
 	{ "notAfter", offsetof(struct security_key, not_after), FIELD_INT, 0, INT64_MIN,
 		INT64_MAX },
+	{ "secret", offsetof(struct security_key, secret), FIELD_STRING, 0, 0, 0 },
 };
 
 char *security_policy_name(struct arena *a, const char *security)
@@ -81,9 +84,11 @@ static struct json *keys_json(struct arena *a, const struct vec *keys)
 	struct json *list = json_array(a);
 
 	vec_foreach (const struct security_key *, k, keys)
-		json_add(list, json_format(a, "{'id':%s,'pem':%s,'notBefore':%l,'notAfter':%l}",
-				       k->id, k->pem, k->not_before, k->not_after));
-	return list;
+		json_add(
+			list, json_format(a,
+				      "{'id':%s,'pem':%s,'notBefore':%l,'notAfter':%l,'secret':%s}",
+				      k->id, k->pem, k->not_before, k->not_after, k->secret));
+	return json_prune(list);
 }
 
 static struct json *entry_json(
@@ -99,6 +104,8 @@ static struct json *entry_json(
 
 	if (type == SECURITY_JWT)
 		json_set_bool(a, v, "validateSubscription", e->validate_subscription);
+	if (e->proxy_verifies_binding)
+		json_set_bool(a, v, "proxyVerifiesBinding", true);
 	if (e->uses_discovery)
 		json_set_bool(a, v, "discovery", true);
 	if (type == SECURITY_APIKEY)
@@ -106,6 +113,18 @@ static struct json *entry_json(
 	if (type == SECURITY_JWT || type == SECURITY_OAUTH)
 		json_set(a, v, "keys", keys_json(a, &e->keys));
 	return v;
+}
+
+static struct json *deny_json(struct arena *a, const struct security_policy *p)
+{
+	struct json *list = json_dup(a, p->deny);
+
+	if (!p->closure)
+		return list;
+	list = list ? list : json_array(a);
+	json_add(list,
+		json_format(a, "{'claim':%s,'values':[%s]}", SECURITY_CLOSURE_CLAIM, p->closure));
+	return list;
 }
 
 struct json *security_policy_json(struct arena *a, const struct security_policy *p)
@@ -117,12 +136,43 @@ struct json *security_policy_json(struct arena *a, const struct security_policy 
 		json_add(entries, entry_json(a, p->type, e));
 	json_set_str(a, v, "type", security_type_name(p->type));
 	json_set(a, v, "entries", entries);
-	json_set(a, v, "deny", json_dup(a, p->deny));
+	json_set(a, v, "deny", deny_json(a, p));
 	json_set(a, v, "consumers", json_dup(a, p->consumers));
 	return v;
 }
 
+struct json *security_policy_public_json(struct arena *a, const struct security_policy *p)
+{
+	struct json *v = json_format(a, "{'type':%s}", security_type_name(p->type));
+	struct json *issuers = json_array(a);
+
+	json_set(a, v, "deny", deny_json(a, p));
+	if (p->type != SECURITY_JWT)
+		return v;
+	vec_foreach (const struct security_policy_entry *, e, &p->entries) {
+		struct json *issuer = entry_json(a, p->type, e);
+
+		json_remove(issuer, "key");
+		json_add(issuers, issuer);
+	}
+	json_set(a, v, "entries", issuers);
+	return v;
+}
+
 /* ---- reading ---- */
+
+/* Separates the closure from the callers that the list denies. */
+static void deny_read(struct arena *a, const struct json *list, struct security_policy *ret)
+{
+	struct json *callers = json_array(a);
+
+	json_foreach (entry, list)
+		if (str_eq(json_get_str(entry, "claim"), SECURITY_CLOSURE_CLAIM))
+			ret->closure = json_str(json_first(json_get(entry, "values")));
+		else
+			json_add(callers, json_dup(a, entry));
+	ret->deny = json_first(callers) ? callers : NULL;
+}
 
 static void read_entry(struct arena *a, const struct json *v, const char *path,
 	struct security_policy *ret, struct findings *f)
@@ -168,7 +218,7 @@ bool security_policy_read(
 			p.type = t;
 	if (p.type == SECURITY_UNKNOWN)
 		return err_set(err, ERR_INVALID, "type: unknown value");
-	p.deny = json_get(v, "deny");
+	deny_read(a, json_get(v, "deny"), &p);
 	p.consumers = json_get(v, "consumers");
 	findings_init(&f, a);
 	json_foreach (item, json_get(v, "entries"))
@@ -177,4 +227,23 @@ bool security_policy_read(
 		return err_set(err, ERR_INVALID, "%s", findings_fatal_text(&f));
 	*ret = p;
 	return true;
+}
+
+const char *security_policy_close(struct arena *a, const char *text, const char *closure)
+{
+	struct security_policy last;
+	struct err ignored;
+
+	if (!text || !security_policy_read(a, text, strlen(text), &last, &ignored))
+		return NULL;
+	struct security_policy closed = { .type = last.type,
+		.deny = str_eq(closure, SECURITY_DENY_TOO_LARGE) ? NULL : last.deny,
+		.consumers = last.type == SECURITY_APIKEY ? json_array(a) : NULL,
+		.closure = closure };
+	struct security_policy_entry nobody = { .username = "", .password = "" };
+
+	/* The file of a key manager is valid only with one entry. */
+	if (last.type == SECURITY_OAUTH)
+		vec_add(a, &closed.entries, &nobody);
+	return json_canonical(a, security_policy_json(a, &closed));
 }

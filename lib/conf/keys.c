@@ -85,7 +85,8 @@ const struct conf_key conf_keys[] = {
 		"Accepts localhost as the registry, for an operator that runs outside pods."),
 	RANGE(CONTROLLER, "trustedProxies", trusted_proxies, 0, 16,
 		"The number of proxies in front of a gateway that append to X-Forwarded-For. "
-		"Defaults to 0 if operatorMode is `default`, and to 1 otherwise or if a gateway is reachable only through its route."),
+		"Defaults to 0 if operatorMode is `default`, and to 1 otherwise or if a gateway is reachable only through its route. "
+		"Until it is set in the mode `clusterIP`, the connection's address must pass sourceRanges, too."),
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS,
 		"The maximum number of pods per gateway, even if an API requests more."),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000,

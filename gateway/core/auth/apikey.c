@@ -151,7 +151,7 @@ static enum refusal_id why_not(
 {
 	if (!str_eq(key->issuer, rule->issuer))
 		return REFUSAL_ISSUER;
-	if (rule->audience && !texts_have(key->audience, rule->audience))
+	if (rule->audience && !token_has_audience(key, rule->audience))
 		return REFUSAL_AUDIENCE;
 	if (rule->validate_allowed_apis && !allows(key, api))
 		return REFUSAL_API_NOT_ALLOWED;

@@ -29,6 +29,9 @@ static bool user_is_known(struct decision *d, const struct user **ret, size_t *r
 	d->verdict->subject = basic_user_name(d->a, sent);
 	why = api_key_user_check(
 		d->a, d->core->contract, d->core->credentials, sent, ret, ret_scheme);
+	if ((!why || why == REFUSAL_WRONG_PASSWORD) && *ret_scheme != SIZE_MAX &&
+		!decision_may_use_scheme(d, *ret_scheme))
+		return false;
 	return !why || decision_refuse(d, why);
 }
 
@@ -54,7 +57,7 @@ bool issue_handle(struct decision *d)
 {
 	const struct core_request *r = d->request;
 	const struct user *u = NULL;
-	size_t scheme = 0;
+	size_t scheme = SIZE_MAX;
 
 	if (!r->is_tls || r->is_for_key_manager || !span_is(d->target.path, "/apikey") ||
 		d->core->is_member || !issues_keys(d->core->contract))

@@ -54,6 +54,8 @@ static bool user_is_good(struct decision *d)
 	const enum refusal_id why = basic_check(d->a, d->core->contract, d->required,
 		d->core->credentials, d->credentials, &u, &d->scheme);
 
+	if ((!why || why == REFUSAL_WRONG_PASSWORD) && !decision_may_use_scheme(d, d->scheme))
+		return false;
 	if (why) {
 		d->verdict->subject = basic_user_name(d->a, d->credentials);
 		return decision_refuse(d, why);
@@ -225,7 +227,7 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 		return decision_refuse(d, REFUSAL_KEY_TWICE);
 	if (!credentials || !credentials->sets[scheme].is_loaded)
 		return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
-	if (!key_is_genuine(d, scheme, sent))
+	if (!decision_may_use_scheme(d, scheme) || !key_is_genuine(d, scheme, sent))
 		return false;
 	d->key_text = sent;
 	d->key_security = d->core->contract->schemes[scheme].security;

@@ -11,6 +11,35 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* Checks the binding of a token to a client certificate (RFC 8705, 3). */
+static bool binding_is_proven(struct decision *d, const struct token *t)
+{
+	const struct core_request *r = d->request;
+	const char *shown = r->thumbprint ? r->thumbprint(r->arg, d->a) : NULL;
+
+	if (str_eq(shown, t->binding))
+		return true;
+	if (!*t->binding)
+		d->verdict->detail =
+			"the gateway verifies only x5t#S256; if a proxy in front verifies cnf, set proxyVerifiesBinding in the Security";
+	else if (!shown)
+		d->verdict->detail =
+			"no client certificate; set x-wso2-mutual-ssl, or proxyVerifiesBinding in the Security if a proxy in front verifies cnf";
+	else
+		d->verdict->detail = "the token is bound to another client certificate";
+	return decision_refuse(d, REFUSAL_BINDING);
+}
+
+/* Returns whether this caller may use a genuine token for a call. */
+static bool token_is_usable(struct decision *d, const struct token *t, bool proxy_verifies_binding)
+{
+	if (t->is_refresh_token)
+		return decision_refuse(d, REFUSAL_REFRESH_TOKEN);
+	if (t->binding && !proxy_verifies_binding && !binding_is_proven(d, t))
+		return false;
+	return token_is_not_revoked(d, t);
+}
+
 /* ---- opaque tokens ---- */
 
 void core_learn(struct core *core, const struct core_question *asked,
@@ -76,16 +105,17 @@ static enum refusal_id inactive_refusal(const struct token *t)
 static bool introspection_is_accepted(
 	struct decision *d, size_t scheme, const struct token *t, bool is_active)
 {
-	const char *audience = d->core->contract->schemes[scheme].audience;
+	const struct contract_scheme *s = &d->core->contract->schemes[scheme];
+	const char *audience = s->audience;
 
 	d->token = t;
 	d->scheme = scheme;
 	d->is_opaque = true;
 	if (!is_active)
 		return decision_refuse(d, inactive_refusal(t));
-	if (audience && !texts_have(t->audience, audience))
+	if (audience && !token_has_audience(t, audience))
 		return decision_refuse_audience(d, t, &(struct contract_words){ &audience, 1 });
-	return token_is_not_revoked(d, t);
+	return token_is_usable(d, t, s->proxy_verifies_binding);
 }
 
 static bool opaque_is_good(struct decision *d, size_t scheme)
@@ -100,6 +130,8 @@ static bool opaque_is_good(struct decision *d, size_t scheme)
 	if (q->token.n == 0 || q->token.n > TOKEN_MAX_BYTES ||
 		(q->operation && !span_is_printable(q->token)))
 		return decision_refuse(d, REFUSAL_NO_TOKEN);
+	if (!decision_may_use_scheme(d, scheme))
+		return false;
 	/* A request's own result goes before the caches, and counts as no hit. */
 	if (!d->request->poll || !d->request->poll(d->request->arg, &w)) {
 		cached = opaque_cached(d, q, &is_active);
@@ -140,6 +172,17 @@ static enum refusal_id jwks_verify(
 	return w.keys.has_failed && p->kid ? REFUSAL_ISSUER_KEYS : REFUSAL_SIGNATURE;
 }
 
+/* Returns whether a configured key is valid now, and its Security still names it. */
+static bool key_is_trusted(
+	const struct decision *d, const struct contract_issuer *s, const struct contract_key *k)
+{
+	const struct contract *c = d->core->contract;
+
+	return key_is_current(k, d->request->now_s) &&
+	       credentials_name_issuer(
+		       d->core->credentials, c, (size_t)(s - c->issuers), s->issuer, k);
+}
+
 /* Sets the token's signer, if that is one of the issuer's configured keys that are valid now. */
 static bool configured_signer_find(
 	const struct decision *d, const struct contract_issuer *s, struct token_parts *p)
@@ -147,7 +190,7 @@ static bool configured_signer_find(
 	for (size_t i = 0; i < s->n_keys; i++) {
 		const struct contract_key *k = &s->keys[i];
 
-		if (key_is_current(k, d->request->now_s) && token_signed_by(p, k)) {
+		if (key_is_trusted(d, s, k) && token_signed_by(p, k)) {
 			p->token.signer = k;
 			return true;
 		}
@@ -205,14 +248,17 @@ static bool refused_token_is_genuine(const struct decision *d, struct token_part
 static bool signer_is_trusted(const struct decision *d, const struct contract_issuer *s,
 	const struct contract_key *signer)
 {
-	int64_t now_s = d->request->now_s;
-
 	for (size_t i = 0; i < s->n_keys; i++)
 		if ((&s->keys[i] == signer || str_eq(s->keys[i].pem, signer->pem)) &&
-			key_is_current(&s->keys[i], now_s))
+			key_is_trusted(d, s, &s->keys[i]))
 			return true;
 	return s->jwks_url &&
 	       jwks_knows(d->core->jwks, (size_t)(s - d->core->contract->issuers), signer);
+}
+
+static const char *issuer_closure(const struct decision *d, size_t issuer)
+{
+	return d->core->credentials ? d->core->credentials->issuers[issuer].closure : NULL;
 }
 
 /* Checks a token's standard claims and its signature or HMAC. The kind of the issuer's key decides
@@ -226,6 +272,10 @@ static enum refusal_id issuer_verify(
 
 	if (why == REFUSAL_ISSUER || !t->mac != !s->shared_key)
 		return REFUSAL_ISSUER;
+	if (!why && issuer_closure(d, issuer))
+		return REFUSAL_SECURITY_CLOSED;
+	if (!credentials_name_issuer(d->core->credentials, c, issuer, t->issuer, NULL))
+		return t->mac ? REFUSAL_SIGNATURE : REFUSAL_ISSUER;
 	if (t->mac) {
 		/* Only the key shows whose token this is, so it is checked before the claims. */
 		const enum refusal_id mac = mac_verify(d, issuer, t, unverified);
@@ -250,6 +300,17 @@ static bool refusal_is_closer(const struct token *t, enum refusal_id why, enum r
 	       (earlier != REFUSAL_ISSUER_CLAIM || why != REFUSAL_AUDIENCE);
 }
 
+/* Returns whether the token is Supabase's public key, and the issuer's claims do not list it. */
+static bool token_is_public(const struct contract_issuer *s, const struct token *t)
+{
+	if (!s->shared_key || !t->has_anon_role)
+		return false;
+	for (size_t i = 0; i < s->claims.n; i++)
+		if (str_eq(s->claims.at[i].name, "role"))
+			return false; /* that rule decides */
+	return true;
+}
+
 /* Sets d->issuer to the first issuer of the requirement that accepts the token. `unverified` is
  * NULL for a cached token. */
 static enum refusal_id issuer_find(
@@ -266,6 +327,8 @@ static enum refusal_id issuer_find(
 			token_select_values(d->a, d->core, &unverified->token);
 		if (!why && s->claims.n > 0 && claim_rules_find_unmet(&s->claims, t))
 			why = REFUSAL_ISSUER_CLAIM;
+		if (!why && token_is_public(s, t))
+			why = REFUSAL_PUBLIC_TOKEN;
 		if (!why) {
 			d->issuer = s;
 			d->verdict->kind =
@@ -278,12 +341,31 @@ static enum refusal_id issuer_find(
 	return closest;
 }
 
+/* Tells the log how a Security without `audience` can accept the token. */
+static bool unexpected_audience_refuse(struct decision *d, const struct token *t)
+{
+	const char *first = utf8_repair(d->a, arena_printf(d->a, "%.70s", t->audience.at));
+
+	d->verdict->detail = arena_printf(d->a,
+		"claim aud is \"%s\"; if such tokens are meant for this API, add to the Security: audience: \"%s\"",
+		first, first);
+	return decision_refuse(d, REFUSAL_AUDIENCE);
+}
+
 /* Tells the log what the Security's entries for the token's issuer expect. */
 static bool token_refuse(struct decision *d, const struct token *t, enum refusal_id why)
 {
 	const struct contract_requirement *r = d->required;
 	struct contract_words audiences = { 0 };
 
+	for (size_t i = 0; why == REFUSAL_SECURITY_CLOSED && i < r->n_issuers; i++)
+		if (issuer_closure(d, r->issuers[i]))
+			return decision_refuse_closed(d,
+				d->core->contract->issuers[r->issuers[i]].security,
+				issuer_closure(d, r->issuers[i]));
+	if (why == REFUSAL_PUBLIC_TOKEN)
+		d->verdict->detail =
+			"claim role is \"anon\"; to admit it, list it in the Security: claims: {role: [anon, authenticated]}";
 	if (why != REFUSAL_AUDIENCE && why != REFUSAL_ISSUER_CLAIM)
 		return decision_refuse(d, why);
 	audiences.at = arena_alloc(d->a, r->n_issuers * sizeof(*audiences.at));
@@ -293,13 +375,15 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 
 		if (s->ignores_iss ? !t->mac : !str_eq(s->issuer, t->issuer))
 			continue;
-		if (s->audience && !texts_have(t->audience, s->audience))
+		if (s->audience && !token_has_audience(t, s->audience))
 			audiences.at[audiences.n++] = s->audience;
 		else if (unmet && why == REFUSAL_ISSUER_CLAIM)
 			d->verdict->detail = claim_rule_explain(d->a, unmet, t);
 	}
-	return why == REFUSAL_AUDIENCE ? decision_refuse_audience(d, t, &audiences)
-				       : decision_refuse(d, why);
+	if (why != REFUSAL_AUDIENCE)
+		return decision_refuse(d, why);
+	return audiences.n > 0 ? decision_refuse_audience(d, t, &audiences)
+			       : unexpected_audience_refuse(d, t);
 }
 
 static bool operation_has_shared_key(const struct decision *d)
@@ -367,7 +451,8 @@ bool bearer_is_good(struct decision *d)
 	if (by_issuer && token_is_good(d)) {
 		if (d->issuer->ignores_iss)
 			token_name_issuer(d);
-		return token_is_not_revoked(d, d->token); /* whatever a key manager says */
+		/* This is final, whatever a key manager says. */
+		return token_is_usable(d, d->token, d->issuer->proxy_verifies_binding);
 	}
 	if (d->verdict->kind == VERDICT_WAIT || !decision_accepts(d, SCHEME_OAUTH, &scheme))
 		return by_issuer ? false : decision_refuse(d, REFUSAL_TOKEN_NOT_ACCEPTED);

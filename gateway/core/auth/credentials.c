@@ -9,6 +9,7 @@
 #include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/jwt/shared_key.h"
 #include "gateway/core/contract/field.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -127,8 +128,8 @@ static bool read_key(struct loader *l, const struct json *v, struct evp_pkey_st 
 
 static bool read_key_manager(struct loader *l, const struct json *v, struct credential_set *set)
 {
-	static const char *const names[] = { "endpoint", "audience", "username", "password",
-		"keys" };
+	static const char *const names[] = { "endpoint", "audience", "username", "password", "keys",
+		"proxyVerifiesBinding" };
 	size_t i = 0;
 
 	if (!field_object(l, v, names, ARRAY_LEN(names)) ||
@@ -136,6 +137,7 @@ static bool read_key_manager(struct loader *l, const struct json *v, struct cred
 		!field_text(l, v, "password", &set->password) ||
 		!field_list(l, v, "keys", CREDENTIALS_MAX_KEYS, &set->n_keys))
 		return false;
+	set->endpoint = arena_dup(l->a, json_get_str(v, "endpoint"));
 	set->keys = arena_alloc(l->a, (set->n_keys + 1) * sizeof(struct evp_pkey_st *));
 	json_foreach (key, json_get(v, "keys")) {
 		if (!read_key(l, key, &set->keys[i]))
@@ -152,6 +154,20 @@ static bool read_one(struct loader *l, const struct json *root, struct credentia
 	if (!json_is_array(entries) || json_len(entries) != 1)
 		return field_bad(l, "entries", "one key manager");
 	return read_key_manager(l, json_at(entries, 0), set) || field_within(l->err, "entries", 0);
+}
+
+const char *credentials_closure(
+	const struct credentials *credentials, const struct contract *c, size_t scheme)
+{
+	const struct credential_set *set = credentials ? &credentials->sets[scheme] : NULL;
+	const char *asked = c->schemes[scheme].endpoint;
+
+	if (!set)
+		return NULL;
+	/* The file marks an introspectionUrl with a fragment. */
+	if (asked && set->endpoint && !span_is(span_before(span_of(set->endpoint), '#'), asked))
+		return SECURITY_OTHER_KEY_MANAGER;
+	return set->closure;
 }
 
 /* ---- users ---- */
@@ -236,7 +252,37 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 	return true;
 }
 
-/* ---- shared keys ---- */
+/* ---- issuers ---- */
+
+struct named_issuer {
+	const char *issuer; /* may be NULL with a shared key */
+	const char *shared_key;
+	struct vec key_ids;
+};
+
+static void issuer_add(struct arena *a, const struct json *v, struct credential_set *set)
+{
+	struct named_issuer *named = arena_alloc(a, sizeof(*named));
+
+	named->issuer = arena_dup(a, json_get_str(v, "issuer"));
+	named->shared_key = arena_dup(a, json_get_str(v, "sharedKey"));
+	json_foreach (key, json_get(v, "keys"))
+		vec_add(a, &named->key_ids, arena_dup(a, json_get_str(key, "id")));
+	vec_add(a, &set->issuers, named);
+}
+
+bool credentials_name_issuer(const struct credentials *credentials, const struct contract *c,
+	size_t issuer, const char *iss, const struct contract_key *key)
+{
+	if (!credentials || !credentials->issuers[issuer].lists_issuers)
+		return true;
+	vec_foreach (const struct named_issuer *, named, &credentials->issuers[issuer].issuers)
+		if (str_eq(named->shared_key, c->issuers[issuer].shared_key) &&
+			(!named->issuer || str_eq(named->issuer, iss)) &&
+			(!key || vec_has_str(&named->key_ids, key->id)))
+			return true;
+	return false;
+}
 
 static bool read_shared_key(struct loader *l, const struct json *v, struct credential_set *set)
 {
@@ -254,11 +300,13 @@ static bool read_shared_key(struct loader *l, const struct json *v, struct crede
 }
 
 /* An entry without "key" has had its key withdrawn, and verifies no token. */
-static bool read_shared_keys(struct loader *l, const struct json *root, struct credential_set *set)
+static bool read_issuers(struct loader *l, const struct json *root, struct credential_set *set)
 {
 	size_t i = 0;
 
+	set->lists_issuers = json_get(root, "entries") != NULL;
 	json_foreach (v, json_get(root, "entries")) {
+		issuer_add(l->a, v, set);
 		if (json_get(v, "sharedKey") && json_get(v, "key") && !read_shared_key(l, v, set))
 			return field_within(l->err, "entries", i);
 		i++;
@@ -286,17 +334,22 @@ static entries_read_fn *const readers[] = {
 	[SCHEME_API_KEY] = read_rules,
 };
 
-static bool read_deny(struct loader *l, const struct json *root, struct claim_rules *ret)
+static bool read_deny(struct loader *l, const struct json *root, struct credential_set *set)
 {
+	struct claim_rules *ret = &set->deny;
 	size_t n = 0;
 
 	if (json_get(root, "deny") && !field_list(l, root, "deny", CREDENTIALS_MAX_DENY, &n))
 		return false;
 	ret->at = arena_alloc(l->a, (n + 1) * sizeof(*ret->at));
 	json_foreach (v, json_get(root, "deny")) {
+		ret->at[ret->n] = (struct claim_rule){ 0 };
 		if (!form_read(l, &claim_rule_form, v, &ret->at[ret->n]))
 			return field_within(l->err, "deny", ret->n);
-		ret->n++;
+		if (str_eq(ret->at[ret->n].name, SECURITY_CLOSURE_CLAIM))
+			set->closure = ret->at[ret->n].values.at[0];
+		else
+			ret->n++;
 	}
 	return true;
 }
@@ -314,11 +367,15 @@ static bool read_file(struct arena *a, const char *type, entries_read_fn *read, 
 		return err_set(err, ERR_LIMIT, "%zu bytes, the limit is %d", text.n,
 			CREDENTIALS_MAX_BYTES);
 	root = json_parse(tmp, text.at, text.n, err);
-	if (!root || !field_object(&l, root, names, ARRAY_LEN(names) - (read != read_rules)))
+	if (!root)
 		return false;
-	if (!str_eq(json_get_str(root, "type"), type))
-		return err_set(err, ERR_INVALID, "type: expected \"%s\"", type);
-	if (!read_deny(&l, root, &set.deny) || !read(&l, root, &set))
+	const char *found = json_get_str(root, "type");
+
+	if (!str_eq(found, type))
+		return err_set(
+			err, found ? ERR_CONFLICT : ERR_INVALID, "type: expected \"%s\"", type);
+	if (!field_object(&l, root, names, ARRAY_LEN(names) - (read != read_rules)) ||
+		!read_deny(&l, root, &set) || !read(&l, root, &set))
 		return false;
 	*ret = set;
 	return true;
@@ -334,5 +391,5 @@ bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *t
 bool credential_set_read_jwt(
 	struct arena *a, const char *text, size_t n, struct credential_set *ret, struct err *err)
 {
-	return read_file(a, "jwt", read_shared_keys, (struct span){ text, n }, ret, err);
+	return read_file(a, "jwt", read_issuers, (struct span){ text, n }, ret, err);
 }

@@ -2,7 +2,7 @@
  *
  * One file per Security, <security>.json, as security-svc writes it: {"type": …, "entries": […]}.
  * It may also have "deny" (claim_rule.h), and for API keys "consumers" (consumers.h). Of type jwt,
- * only "deny" and the shared keys are read: the contract has the issuers.
+ * the contract has the issuers, and the file can only withdraw them and their keys.
  * They are mounted into the gateway's pod and read again when they change, so a new password needs
  * no build. Passwords are hashes in the forms users of the original know: 40 hex digits (SHA-1),
  * "@sha256:{hex}", "@sha384:{hex}", "@sha512:{hex}". What the gateway says itself, to a key
@@ -23,6 +23,7 @@
 
 struct arena;
 struct contract;
+struct contract_key;
 struct contract_requirement;
 struct err;
 struct evp_pkey_st;
@@ -58,7 +59,10 @@ struct credential_set {
 	bool is_invalid; /* not loaded, although its file exists */
 	bool is_missing; /* a member's file, so all callers that it may concern are refused */
 	struct claim_rules deny; /* a caller that matches any of them */
+	const char *closure;	 /* why it admits nobody (see admission.h), or NULL */
 
+	bool lists_issuers; /* jwt: otherwise, the file withdraws none */
+	struct vec issuers;
 	struct map shared_keys; /* jwt: struct shared_key *, by contract_issuer.shared_key */
 
 	/* basic: who may call; apikey: who may have keys */
@@ -66,6 +70,7 @@ struct credential_set {
 	size_t n_users;
 
 	/* oauth: how the key manager knows the gateway, and the gateway the key manager */
+	const char *endpoint; /* may be NULL */
 	const char *username;
 	const char *password;
 	struct evp_pkey_st **keys; /* empty: any certificate that is trusted */
@@ -89,7 +94,8 @@ struct credentials {
 /* Nothing is loaded yet. */
 struct credentials *credentials_new(struct arena *a, const struct contract *c);
 
-/* The file of a scheme. On failure *ret stays as it is; err names the place, never a value. */
+/* The file of a scheme. On failure *ret stays as it is; err names the place, never a value. The
+ * file of another type of Security results in ERR_CONFLICT. */
 bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
 	struct credential_set *ret, struct err *err) MUST_CHECK;
 
@@ -101,6 +107,15 @@ bool credential_set_read_jwt(struct arena *a, const char *text, size_t n,
  * key is not loaded. `credentials` may be NULL. */
 struct shared_key *credentials_shared_key(
 	const struct credentials *credentials, const struct contract *c, size_t issuer);
+
+/* Returns whether the Security's file still names the contract's issuer with that number, for a
+ * token with this `iss`. Unless `key` is NULL, the file must name that key of the issuer, too. */
+bool credentials_name_issuer(const struct credentials *credentials, const struct contract *c,
+	size_t issuer, const char *iss, const struct contract_key *key);
+
+/* Returns why the Security of a scheme admits nobody, or NULL. `credentials` may be NULL. */
+const char *credentials_closure(
+	const struct credentials *credentials, const struct contract *c, size_t scheme);
 
 /* Works like basic_check for those who want an API key, with any scheme of type apikey. */
 enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,

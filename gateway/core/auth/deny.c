@@ -7,6 +7,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/permission.h"
 #include "gateway/core/decision.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -45,7 +46,8 @@ void deny_lists_update(struct core *core)
 	for (size_t i = 0; i < sets_count(core); i++) {
 		const struct claim_rules *deny = &core->credentials->sets[i].deny;
 
-		core->has_deny_lists |= deny->n > 0 || core->credentials->sets[i].is_missing;
+		core->has_deny_lists |= deny->n > 0 || core->credentials->sets[i].is_missing ||
+					core->credentials->sets[i].closure;
 		for (size_t k = 0; k < deny->n; k++)
 			/* Hash all claim names together, by using each hash as the key for the next
 			 * name. */
@@ -98,10 +100,15 @@ static enum claim_match rule_match(const struct claim_rule *rule, const struct c
 }
 
 /* Refuses the caller if a rule of the deny list matches. A claim that cannot be read counts as a
- * match. */
+ * match, and so does a list that was too large to load. */
 static struct permission list_apply(struct arena *a, const struct credential *c,
-	const struct claim_rules *deny, const char *security)
+	const struct credential_set *set, const char *security)
 {
+	const struct claim_rules *deny = &set->deny;
+
+	if (str_eq(set->closure, SECURITY_DENY_TOO_LARGE))
+		return (struct permission){ REFUSAL_SECURITY_CLOSED,
+			arena_printf(a, "Security %s %s", security, set->closure) };
 	for (size_t i = 0; i < deny->n; i++) {
 		const enum claim_match match = rule_match(&deny->at[i], c);
 
@@ -199,7 +206,7 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 		if (files->sets[i].is_missing)
 			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;
 		else
-			p = list_apply(d->a, c, &files->sets[i].deny, s->security);
+			p = list_apply(d->a, c, &files->sets[i], s->security);
 	}
 	for (size_t i = 0; !p.refusal && i < core->contract->n_issuers; i++) {
 		const struct contract_issuer *s = &core->contract->issuers[i];
@@ -209,7 +216,7 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 		if (issuer_lacks_list(core, i))
 			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;
 		else if (files)
-			p = list_apply(d->a, c, &files->issuers[i].deny, s->security);
+			p = list_apply(d->a, c, &files->issuers[i], s->security);
 	}
 	return p;
 }

@@ -44,6 +44,7 @@ static void read_active(
 	t->scope = token_scopes(a, o);
 	t->audience = token_audience(a, json_get(o, "aud"));
 	t->sandbox = str_eq(json_get_str(o, "keytype"), "SANDBOX");
+	token_read_purpose(o, t);
 	read_subscriptions(a, o, t);
 	if (!token_read_time(o, "exp", &has_exp, &exp) || (has_exp && exp <= now_s))
 		ret->is_active = false;

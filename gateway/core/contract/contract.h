@@ -107,9 +107,10 @@ struct claim_rules {
 struct contract_issuer {
 	const char *security; /* name of the Security it came from */
 	const char *issuer;
-	const char *audience; /* NULL: not checked */
+	const char *audience; /* may be NULL; see issuer_accepts_audience */
 	bool validate_subscription;
-	struct contract_key *keys; /* at least one, unless there is a URL or a shared key */
+	bool proxy_verifies_binding; /* the claim cnf is not checked */
+	struct contract_key *keys;   /* at least one, unless there is a URL or a shared key */
 	size_t n_keys;
 	const char *jwks_url;	/* where further keys are published; NULL: nowhere */
 	bool uses_discovery;	/* that URL is the OpenID configuration, which names the real one */
@@ -233,9 +234,12 @@ struct contract_scheme {
 	const char *security;		    /* its name: also that of its credentials */
 	struct contract_target key_manager; /* SCHEME_OAUTH: what is asked about tokens, */
 	bool is_soap;			    /* by soap.h, else by RFC 7662 */
-	bool has_exact_url;	    /* the key manager's URL keeps its query and last slash */
-	const char *request_target; /* for that URL; filled by the loader */
-	const char *audience;	    /* SCHEME_OAUTH; NULL: not checked */
+	bool has_exact_url;	     /* the key manager's URL keeps its query and last slash */
+	const char *request_target;  /* for that URL; filled by the loader */
+	const char *audience;	     /* SCHEME_OAUTH; NULL: not checked */
+	bool proxy_verifies_binding; /* SCHEME_OAUTH: the response's cnf is not checked */
+	/* SCHEME_OAUTH: the key manager as the Security's file names it, or NULL if unknown. */
+	const char *endpoint;
 	enum key_place in;
 	const char *name;      /* SCHEME_API_KEY: of that header, lower case, or parameter */
 	const char *cookie;    /* the document's spelling of a cookie, if it differs from name */
@@ -416,6 +420,15 @@ struct contract_operation {
 static inline bool operation_checks_credentials(const struct contract_operation *op)
 {
 	return op->secured || op->identifies_callers;
+}
+
+/* Returns whether one of the operation's requirements lists several scopes. */
+static inline bool operation_combines_scopes(const struct contract_operation *op)
+{
+	for (size_t i = 0; i < op->n_requirements; i++)
+		if (op->requirements[i].scopes.n > 1)
+			return true;
+	return false;
 }
 
 /* Returns whether callers need neither credentials nor a sign-in. */

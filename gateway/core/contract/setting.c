@@ -124,6 +124,9 @@ const struct setting_variable setting_variables[] = {
 		"The maximum number of rate-limit counters in a pod."),
 	NUMBER("GATEWAY_TRUSTED_PROXIES", 0, 0, 16,
 		"The number of proxies in front of the gateway that append to X-Forwarded-For."),
+	FLAG("GATEWAY_CHECK_PEER",
+		"With 1, sourceRanges apply to the connection's address as well as to the client's. "
+		"The operator sets it in the mode clusterIP until trustedProxies is set."),
 	NUMBER("GATEWAY_CLIENT_BUDGET", 100, 0, 100000,
 		"Scales each client address's budgets for failed requests, in percent. 0 disables "
 		"the budgets."),

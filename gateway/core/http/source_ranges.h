@@ -38,12 +38,6 @@ bool source_ranges_index(struct arena *a, struct source_ranges *s, struct err *e
 /* Returns whether the address may call the API. An invalid address may not. */
 bool source_ranges_admit(const struct source_ranges *s, struct span address);
 
-/* Applies the operation's own ranges, but not those of its API. */
-static inline bool operation_admits_source(const struct contract_operation *op, struct span address)
-{
-	return !op->source_ranges || source_ranges_admit(op->source_ranges, address);
-}
-
 /* Returns whether every address that passes `inner` also passes `outer`. NULL lets every address
  * pass. */
 bool source_ranges_contain(const struct source_ranges *outer, const struct source_ranges *inner);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "gateway/core/auth/claim_rule.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 
 bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES])
@@ -59,6 +60,20 @@ struct span address_of_client(struct span peer, struct span forwarded_for, unsig
 		entry = span_starts_nocase(entry, "[") ? span_before(span_from(entry, 1), ']')
 						       : span_before(entry, ':');
 	return address_parse(entry, ignored) ? entry : peer;
+}
+
+struct span address_list_trusted(struct arena *a, struct span client, struct span peer,
+	struct span forwarded_for, unsigned int proxies)
+{
+	/* The entries after the client's begin with a comma. */
+	const struct span between =
+		span_from(forwarded_for, address_list_untrusted(forwarded_for, proxies - 1).n);
+	const size_t n = client.n + between.n + strlen(", ") + peer.n;
+	char *text = arena_alloc(a, n);
+	char *end = mempcpy(mempcpy(text, client.at, client.n), between.at, between.n);
+
+	memcpy(mempcpy(end, ", ", strlen(", ")), peer.at, peer.n);
+	return (struct span){ text, n };
 }
 
 static bool header_is(const struct limit *l, const struct core_request *r)

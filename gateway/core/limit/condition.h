@@ -21,6 +21,11 @@ struct span address_network(struct span text, char buffer[ADDRESS_BYTES]);
  * What stands before is the client's own text. Returns peer if that entry is no address. */
 struct span address_of_client(struct span peer, struct span forwarded_for, unsigned int proxies);
 
+/* Returns X-Forwarded-For for the backend: the client that address_of_client has found in the
+ * header, and then the trusted proxies. */
+struct span address_list_trusted(struct arena *a, struct span client, struct span peer,
+	struct span forwarded_for, unsigned int proxies);
+
 /* The entries of X-Forwarded-For that no trusted proxy wrote. */
 struct span address_list_untrusted(struct span forwarded_for, unsigned int proxies);
 

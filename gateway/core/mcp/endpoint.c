@@ -11,7 +11,6 @@
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/reading.h"
-#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mcp/metadata.h"
 #include "gateway/core/mcp/result.h"
 #include "lib/base/arena.h"
@@ -121,7 +120,7 @@ static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
 {
 	d->verdict->path = tool->path;
 	d->verdict->operation = tool->operation;
-	if (!operation_admits_source(tool->operation, d->request->client))
+	if (!decision_passes_ranges(d, tool->operation->source_ranges))
 		return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 	return client_is_known(d) && sign_in_is_possible(d) && caller_is_authorized(d);
 }
@@ -196,10 +195,12 @@ static bool listing_advance(struct decision *d, bool needs_all)
 	return true;
 }
 
-static bool all_tools_refuse_source(const struct contract_mcp *mcp, struct span client)
+static bool all_tools_refuse_source(const struct decision *d)
 {
+	const struct contract_mcp *mcp = d->mcp->api->mcp;
+
 	for (size_t i = 0; i < mcp->n_tools; i++)
-		if (operation_admits_source(mcp->tools[i].operation, client))
+		if (decision_passes_ranges(d, mcp->tools[i].operation->source_ranges))
 			return false;
 	return mcp->n_tools > 0;
 }
@@ -210,7 +211,7 @@ static bool caller_may_list(struct decision *d)
 	const struct mcp_listing *listing = &d->mcp->listing;
 	struct verdict *v = d->verdict;
 
-	if (all_tools_refuse_source(d->mcp->api->mcp, d->request->client))
+	if (all_tools_refuse_source(d))
 		return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 	if (!listing_advance(d, d->mcp->message.method == MCP_LIST))
 		return false;

@@ -8,7 +8,6 @@
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mcp/tool.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
@@ -160,7 +159,7 @@ bool mcp_metadata_handle(struct decision *d)
 		return false;
 	v->api = api;
 	cors_simple(operation_cors(api, NULL), d->request, &v->cors);
-	if (api->source_ranges && !source_ranges_admit(api->source_ranges, d->request->client)) {
+	if (!decision_passes_ranges(d, api->source_ranges)) {
 		(void)decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 		return true;
 	}

@@ -29,6 +29,17 @@ bool client_is_verified(const ngx_http_request_t *r)
 	       SSL_get_verify_result(session) == X509_V_OK;
 }
 
+const char *client_thumbprint(void *request, struct arena *a)
+{
+	SSL *session = session_of(request);
+	const X509 *certificate = session ? SSL_get0_peer_certificate(session) : NULL;
+	unsigned char digest[SHA256_BYTES];
+
+	if (!certificate || X509_digest(certificate, EVP_sha256(), digest, NULL) != 1)
+		return NULL;
+	return base64url_encode(a, digest, sizeof(digest));
+}
+
 /* nginx itself refuses certificates that are worse than unknown: expired, broken. */
 bool client_has_bad_certificate(const ngx_http_request_t *r)
 {
@@ -39,14 +50,20 @@ bool client_has_bad_certificate(const ngx_http_request_t *r)
 	       !ngx_ssl_verify_error_optional(SSL_get_verify_result(session));
 }
 
-struct span client_address(ngx_http_request_t *r, struct arena *a)
+struct span client_address(ngx_http_request_t *r, struct arena *a, struct span *ret_forwarded_for)
 {
 	const struct span peer = span_of_ngx(&r->connection->addr_text);
 	const ngx_uint_t proxies = apim_root_of(r)->proxies;
 
-	return proxies == 0
-		       ? peer
-		       : address_of_client(peer, header_list(r, a, "x-forwarded-for"), proxies);
+	*ret_forwarded_for = peer;
+	if (proxies == 0)
+		return peer;
+	const struct span list = header_list(r, a, "x-forwarded-for");
+	const struct span client = address_of_client(peer, list, proxies);
+
+	if (client.at != peer.at)
+		*ret_forwarded_for = address_list_trusted(a, client, peer, list, proxies);
+	return client;
 }
 
 /* Most proxies replace X-Forwarded-Proto. If they append to it, the caller's own entries come

@@ -9,7 +9,10 @@
 #include "gateway/nginx/context.h"
 
 bool client_start(struct apim *m, ngx_cycle_t *cycle);
-struct span client_address(ngx_http_request_t *r, struct arena *a);
+
+/* Returns the client's address. *ret_forwarded_for is the backend's X-Forwarded-For, which lacks
+ * the entries that the caller has chosen. */
+struct span client_address(ngx_http_request_t *r, struct arena *a, struct span *ret_forwarded_for);
 
 /* Returns true if the caller used https, according to a trusted proxy or else to the connection.
  * A check of the connection itself must call client_is_tls instead. */
@@ -26,5 +29,9 @@ void client_refund_handshake(const ngx_http_request_t *r);
 bool client_is_tls(const ngx_http_request_t *r);
 bool client_is_verified(const ngx_http_request_t *r);
 bool client_has_bad_certificate(const ngx_http_request_t *r);
+
+/* Implements core_request.thumbprint. The certificate needs no trusted CA, because the handshake
+ * has proved that the client holds its key. */
+const char *client_thumbprint(void *request, struct arena *a);
 
 #endif

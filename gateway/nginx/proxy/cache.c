@@ -4,7 +4,6 @@
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/cache_control.h"
 #include "gateway/core/http/header_rules.h"
-#include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
@@ -128,16 +127,6 @@ bool cache_forward_conditions(ngx_http_request_t *r)
 	return !request_is_conditional(r) || compat_upstream_request_rebuild(r);
 }
 
-/* Returns the entries of X-Forwarded-For that the caller has chosen, if the backend gets them. */
-static struct span forwarded_for_of_caller(const struct apim *m, const struct ctx *ctx)
-{
-	const struct header_rules *rules = verdict_traffic(&ctx->verdict)->request_headers;
-
-	if (rules && rules->replaces_forwarded_for)
-		return span_of("");
-	return address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies);
-}
-
 /* Adds the values of `fromRequest`, which keep the caller's spelling of the target. With the
  * address or the request's ID in the key, callers would share nothing, so these need Vary. */
 static void key_add_request_values(struct str *key, const struct verdict *v)
@@ -191,7 +180,6 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 		v->forward,
 		client_scheme(ctx),
 		r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of(""),
-		forwarded_for_of_caller(m, ctx),
 		v->backend_jwt,
 		ctx->hooked,
 	};

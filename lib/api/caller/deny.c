@@ -78,15 +78,16 @@ static void entry_decode(struct findings *f, const char *path, const struct json
 		list_add(l, e.claim, e.values);
 }
 
-struct json *deny_decode(struct findings *f, const struct json *spec)
+struct json *deny_decode(struct findings *f, const struct json *spec, bool *ret_is_too_large)
 {
 	const struct json *written = json_get(spec, "deny");
 	struct list l = { .a = f->arena };
 	size_t i = 0, bytes;
 
+	*ret_is_too_large = json_len(written) > DENY_MAX_ENTRIES;
 	if (!field_given(spec, "deny"))
 		return NULL;
-	if (!json_is_array(written) || json_len(written) > DENY_MAX_ENTRIES) {
+	if (!json_is_array(written) || *ret_is_too_large) {
 		finding_add(f, FINDING_INVALID_FIELD, "spec.deny",
 			"expected a list of up to %d entries such as {claim: sub, values: [user-17]}",
 			DENY_MAX_ENTRIES);
@@ -97,13 +98,13 @@ struct json *deny_decode(struct findings *f, const struct json *spec)
 	bytes = l.json ? strlen(json_text(l.a, l.json)) : 0;
 	if (bytes <= DENY_MAX_BYTES)
 		return l.json;
-	const bool applies = bytes <= DENY_MAX_BYTES + DENY_RESERVE_BYTES;
-
+	*ret_is_too_large = bytes > DENY_MAX_BYTES + DENY_RESERVE_BYTES;
 	finding_add(f, FINDING_INVALID_FIELD, "spec.deny",
-		"has %zu bytes as JSON, the limit is %d, and its new entries %s; remove the callers whose credentials have expired",
+		"has %zu bytes as JSON, the limit is %d, and %s; remove the callers whose credentials have expired",
 		bytes, DENY_MAX_BYTES,
-		applies ? "apply only until a reserve is used up" : "do not apply");
-	return applies ? l.json : NULL;
+		*ret_is_too_large ? "all callers are refused"
+				  : "all callers will be refused once a reserve is used up");
+	return *ret_is_too_large ? NULL : l.json;
 }
 
 struct json *deny_union(struct arena *a, const struct json *x, const struct json *y)

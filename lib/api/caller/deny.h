@@ -14,8 +14,9 @@ enum {
 extern const struct field deny_fields[2];
 
 /* Decodes spec.deny into [{claim, values}], with each claim once and its values as strings. Returns
- * NULL if nobody is denied. Invalid parts are reported as findings and left out. */
-struct json *deny_decode(struct findings *f, const struct json *spec);
+ * NULL if nobody is denied. Invalid parts are reported as findings and left out. A list that
+ * gateways could not load also results in NULL, and sets *ret_is_too_large. */
+struct json *deny_decode(struct findings *f, const struct json *spec, bool *ret_is_too_large);
 
 /* Returns the union of two decoded lists. Either may be NULL, and so may the result. */
 struct json *deny_union(struct arena *a, const struct json *x, const struct json *y);

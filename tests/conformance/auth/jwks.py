@@ -92,7 +92,7 @@ def a_url_that_never_answers_stops_nobody(world, _):
     gateway = world.gateway(compile_documents(world, {
         "a.yaml": document("A", "/a", "paths: {/x: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}")},
         securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
-            {"issuer": CLAIMS["iss"], "jwksUrl": f"http://127.0.0.1:{issuer.port}/"}]}]))
+            {"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"], "jwksUrl": f"http://127.0.0.1:{issuer.port}/"}]}]))
     gateway.start()  # healthy as soon as one attempt has ended
     for _ in range(10):
         assert curl(gateway, "/a/open", scheme="http") == (200, None)

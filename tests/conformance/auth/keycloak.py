@@ -113,7 +113,7 @@ def opaque(world, keycloak):
 
 def know_the_gateway(gateway, password):
     gateway.write_credentials("keeper", json.dumps({"type": "oauth", "entries": [
-        {"endpoint": "", "username": "pets-gateway", "password": password, "keys": []}]}))
+        {"username": "pets-gateway", "password": password, "keys": []}]}))
 
 
 def asks(gateway, token, path="/pets/pet"):
@@ -184,6 +184,17 @@ def keycloak_refuses_a_gateway_that_it_does_not_know(world, _):
     return gateway
 
 
+@pytest.mark.story
+def keycloaks_refresh_and_offline_tokens_are_refused(world, _):
+    keycloak = running(world)
+    gateway = opaque(world, keycloak)
+    for scope, typ in ("openid", "Refresh"), ("offline_access", "Offline"):
+        tokens = keycloak.tokens(grant_type="password", username="alice", password="wonder", scope=scope)
+        assert json.loads(base64.urlsafe_b64decode(tokens["refresh_token"].split(".")[1] + "=="))["typ"] == typ
+        assert [asks(gateway, tokens[kind]) for kind in ("access_token", "refresh_token")] == [GOOD, BAD], scope
+    return gateway
+
+
 def keys_taken(gateway):
     return gateway.err_path.read_text().count(" loaded")
 
@@ -196,7 +207,7 @@ def keycloak_publishes_keys_and_rotates_them_without_a_refused_request(world, _)
     gateway = world.gateway(compile_documents(
         world, {"pets.yaml": document("Pets", "/pets", "paths: {/pet: {get: {}}}")},
         securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
-            {"issuer": keycloak.realm}]}]), GATEWAY_WORKERS="1",
+            {"issuer": keycloak.realm, "audience": "*"}]}]), GATEWAY_WORKERS="1",
         GATEWAY_LOG_LEVEL="notice").start()
     first = keycloak.token()
     assert asks(gateway, first) == GOOD, "RS256"

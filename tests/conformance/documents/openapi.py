@@ -19,8 +19,8 @@ def scopes_belong_to_their_scheme_and_entry(world, _):
         world,
         """paths:
   /either: {get: {security: [staff: [admin], partner: [read], users: []]}}
-  /any: {get: &two {security: [staff: [read, admin]]}}
-  /all: {get: {<<: *two, x-wso2-scopes: all}}
+  /all: {get: &two {security: [staff: [read, admin]]}}
+  /any: {get: {<<: *two, x-wso2-scopes: any}}
   /shared: {get: {security: [{staff: [admin], users: []}]}}
   /optional: {get: {security: [{}, staff: []]}}""",
     )

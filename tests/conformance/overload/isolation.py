@@ -138,11 +138,9 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
 def what_the_backend_learns_about_a_caller_is_cached_for_no_other(world, _):
     gateway = cache.keeping(world)
     path = cache.say(body="{n}", h="Cache-Control:max-age=100")
-    forged = [
-        cache.is_kept(gateway, path, **header) for header in ({"Host": "other.example"}, {"X_Forwarded_For": "<b>"})
-    ]
+    other = cache.is_kept(gateway, path, Host="other.example")
     usual = cache.is_kept(gateway, path)
-    assert len({*forged, usual}) == 3, (forged, usual)
+    assert other != usual
 
     def body(path, *options, url=f"http://127.0.0.1:{gateway.http}"):
         command = ["curl", "-gsk", "-H", f"Host: 127.0.0.1:{gateway.http}", *options, f"{url}/kept{path}"]

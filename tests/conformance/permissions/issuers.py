@@ -36,6 +36,7 @@ def claims_of(person, issuer, versions, own_gateway=GATEWAY):
         "keytype": "SANDBOX" if person == "sandbox" else "PRODUCTION",
         "jti": f"P_{JOINED_KEY.decode()}.1" if person == "joined" else f"{person}.1",
     }
+    claims |= {"refresh-token": {"token_type": "Refresh"}, "bound-token": {"cnf": {"jkt": "key"}}}.get(person, {})
     if not issuer:
         return claims
     gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(

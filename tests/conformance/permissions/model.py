@@ -47,6 +47,8 @@ PEOPLE = [
     "ann",
     "forged",
     "revoked",
+    "refresh-token",
+    "bound-token",
     "stranger",
     "no-role",
     "no-scope",
@@ -113,7 +115,7 @@ def is_denied(operation, credential):
 
 def needs_scope(operation, alternative, kind):
     if operation.guard == "document-scope":
-        return kind.has_scopes
+        return kind.has_scopes or set(alternative) <= set(KEY_SECURITIES)
     if operation.guard in ("x-scope", "rule-scope"):
         return kind.has_scopes and (not kind.is_key or set(alternative) <= set(KEY_SECURITIES))
     return False
@@ -128,12 +130,14 @@ def lacks_subscription(credential, uses_scope):
 
 
 def is_valid(credential):
+    if credential.person in ("refresh-token", "bound-token"):  # a third party's SOAP service reveals neither
+        return credential.kind.name == "soap" or credential.kind.constant not in ("JWT", "OPAQUE_TOKEN")
     return credential.person != "forged" and not (credential.person == "revoked" and credential.kind.is_revocable)
 
 
 def is_permitted(operation, alternative, credential):
     uses_scope = needs_scope(operation, alternative, credential.kind)
-    if uses_scope and credential.person == "no-scope":
+    if uses_scope and (credential.person == "no-scope" or not credential.kind.has_scopes):
         return False
     return not is_denied(operation, credential) and not lacks_subscription(credential, uses_scope)
 

@@ -48,7 +48,7 @@ def an_address_is_not_sent_as_a_tls_name(world, _):
     paths = "paths: {/open: {get: {x-wso2-disable-security: true}}, /secured: {get: {}}}"
     documents = {f"{i}.yaml": document(f"A{i}", f"/{i}", paths, f"https://{host}:{backend.port}") for i, host in enumerate(hosts)}
     securities = [{"name": "default-security-jwt", "type": "JWT", "issuers": [
-        {"issuer": "https://issuer.test/token", "jwksUrl": f"https://127.0.0.1:{issuer.port}/keys"}]}]
+        {"issuer": "https://issuer.test/token", "audience": "*", "jwksUrl": f"https://127.0.0.1:{issuer.port}/keys"}]}]
     try:
         gateway = world.gateway(compile_documents(world, documents, securities, verifyHostname=False)).start()
         assert [get(gateway, f"/{i}/open")[0] for i in range(len(hosts))] == [200] * len(hosts)

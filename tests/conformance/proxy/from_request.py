@@ -47,11 +47,11 @@ def a_header_from_the_request_replaces_that_of_the_caller(world, _, is_member):
             assert [headers.get_all(name) for name in EVERY] == [[value] for value in expected], fields
             assert "forged" not in headers.values()
     headers = received(gateway, "--http1.1", "/shop/other/x", *forged)
-    assert (headers["X-Forwarded-For"], headers["X-Uri"]) == ("forged, 127.0.0.1", "forged")
+    assert (headers["X-Forwarded-For"], headers["X-Uri"]) == ("127.0.0.1", "forged")
     for host in "a.test?x", "user@a.test":
         assert "X-Url" not in received(gateway, "--http1.1", target, f"-HHost: {host}", "-HX-Url: forged")
     edit(ALL)
-    assert received(gateway, "--http1.1", target, *forged)["X-Forwarded-For"] == "forged, 127.0.0.1"
+    assert received(gateway, "--http1.1", target, *forged)["X-Forwarded-For"] == "127.0.0.1"
     return gateway
 
 

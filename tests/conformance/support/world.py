@@ -215,7 +215,7 @@ def users(*entries):
 
 
 def key_manager(*keys, password="gateway:secret"):
-    return json.dumps({"type": "oauth", "entries": [{"endpoint": "ignored", "username": "gateway", "password": password,
+    return json.dumps({"type": "oauth", "entries": [{"username": "gateway", "password": password,
                        "keys": [{"id": "1", "pem": pem, "notBefore": 0, "notAfter": 0} for pem in keys]}]})
 
 

@@ -45,7 +45,7 @@ class Call:
 
 
 def securities_of(pem):
-    issuer = {"issuer": CLAIMS["iss"], "keys": [{"pem": pem}]}
+    issuer = {"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"], "keys": [{"pem": pem}]}
     return [
         *({"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")),
         {"name": "users", "type": "basic"},

@@ -42,7 +42,8 @@ def credentials_remove(call, request):
 
 def proxy_headers_set(call, request):
     request.remove("x-real-ip")
-    request.set("x-forwarded-for", ", ".join([*request.headers.get("x-forwarded-for", []), "127.0.0.1"]))
+    trusted = request.headers.get("x-forwarded-for", [])[-1:] if call.api.has("trusted-proxy") else []
+    request.set("x-forwarded-for", ", ".join([*trusted, "127.0.0.1"]))
     request.set("x-forwarded-host", request.get("host"))
     if not (call.api.has("trusted-proxy") and request.get("x-forwarded-proto")):
         request.set("x-forwarded-proto", call.client.scheme)

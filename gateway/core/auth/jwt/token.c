@@ -1,6 +1,7 @@
 #include "gateway/core/auth/jwt/token.h"
 
 #include "gateway/core/auth/jwt/signature.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -49,6 +50,11 @@ static bool cut_in_three(struct span sent, struct span part[3])
 	return true;
 }
 
+static bool type_is_refresh(const struct json *object, const char *name)
+{
+	return span_starts_nocase(span_of(json_get_str(object, name)), "refresh");
+}
+
 static enum refusal_id read_header(
 	const struct json *header, bool accepts_mac, struct token_parts *p)
 {
@@ -59,6 +65,7 @@ static enum refusal_id read_header(
 	if (!p->alg && !p->token.mac)
 		return REFUSAL_ALGORITHM;
 	p->kid = json_get_str(header, "kid");
+	p->token.is_refresh_token = type_is_refresh(header, "typ");
 	/* "crit" names extensions that a verifier must understand; we know none. */
 	return json_get(header, "crit") ? REFUSAL_CRITICAL_HEADER : REFUSAL_NONE;
 }
@@ -176,6 +183,20 @@ const char *token_backend_jwt(const char *text)
 	return or_empty(text);
 }
 
+void token_read_purpose(const struct json *claims, struct token *t)
+{
+	static const char *const names[] = { "token_type", "token_use", "type", "typ" };
+	const struct json *cnf = json_get(claims, "cnf");
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		t->is_refresh_token |= type_is_refresh(claims, names[i]);
+	/* Keycloak's offline tokens are refresh tokens that outlive the session. */
+	t->is_refresh_token |= str_eq(json_get_str(claims, "typ"), "Offline");
+	if (!cnf || json_is_null(cnf) || (json_is_object(cnf) && !json_first(cnf)))
+		return;
+	t->binding = json_len(cnf) == 1 ? or_empty(json_get_str(cnf, "x5t#S256")) : "";
+}
+
 static enum refusal_id read_claims(struct arena *a, const struct json *claims, struct token *t)
 {
 	const char *issuer = json_get_str(claims, "iss");
@@ -196,6 +217,8 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 	t->scope = token_scopes(a, claims);
 	t->subscribed = token_subscribed(a, json_get(claims, "subscribedAPIs"));
 	t->sandbox = str_eq(json_get_str(claims, "keytype"), "SANDBOX");
+	t->has_anon_role = str_eq(json_get_str(claims, "role"), "anon");
+	token_read_purpose(claims, t);
 	return REFUSAL_NONE;
 }
 
@@ -277,12 +300,27 @@ bool texts_have(struct texts list, const char *text)
 	return false;
 }
 
+bool token_has_audience(const struct token *t, const char *audience)
+{
+	return str_eq(audience, SECURITY_ANY_AUDIENCE) || texts_have(t->audience, audience);
+}
+
+bool issuer_accepts_audience(const struct contract_issuer *s, const struct token *t)
+{
+	const bool names_audience = t->audience.bytes > sizeof("");
+
+	if (s->audience)
+		return token_has_audience(t, s->audience);
+	return !names_audience || s->claims.n > 0 || s->validate_subscription ||
+	       texts_have(t->audience, SECURITY_GATEWAY_AUDIENCE);
+}
+
 enum refusal_id token_claims(
 	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s)
 {
 	if (!s->ignores_iss && strcmp(t->issuer, s->issuer) != 0)
 		return REFUSAL_ISSUER;
-	if (s->audience && !texts_have(t->audience, s->audience))
+	if (!issuer_accepts_audience(s, t))
 		return REFUSAL_AUDIENCE;
 	if (t->has_exp && t->exp + skew_s <= now_s)
 		return REFUSAL_TOKEN_EXPIRED;

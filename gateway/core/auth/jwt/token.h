@@ -36,6 +36,9 @@ struct token {
 	const char *client; /* that it was issued to, if a key manager says so */
 	const char *issuer;
 	const char *backend_jwt; /* for the backend; printable characters only */
+	/* NULL unless the claim cnf binds the token. Otherwise the x5t#S256 of a client
+	 * certificate, or "" for any other binding. */
+	const char *binding;
 	struct texts audience;
 	const char *subject;
 	const char *application;    /* name, else id */
@@ -51,6 +54,8 @@ struct token {
 	const struct json *payload; /* all claims, or NULL. The token cache does not keep them */
 	bool has_application; /* all users of the application share its subscription's limit */
 	bool is_consumer;
+	bool is_refresh_token;
+	bool has_anon_role; /* marks the key that Supabase gives to every browser */
 	bool has_exp;
 	bool has_nbf;
 	int64_t exp;
@@ -87,6 +92,9 @@ struct texts token_subscribed(struct arena *a, const struct json *apis);
 /* Words between blanks, from scope (RFC 8693), scp and roles (Entra ID); each a text or a list. */
 const char *token_scopes(struct arena *a, const struct json *claims);
 
+/* Sets t->is_refresh_token and t->binding from a JWT's claims or an introspection response. */
+void token_read_purpose(const struct json *claims, struct token *t);
+
 /* A NumericDate, without its fraction. False: the claim is something else. */
 bool token_read_time(const struct json *claims, const char *name, bool *ret_has, int64_t *ret);
 
@@ -111,6 +119,14 @@ struct span token_payload_text(struct arena *a, struct span verified); /* the sa
 const struct json *verdict_claims(struct arena *a, const struct verdict *v);
 
 bool token_signed_by(const struct token_parts *p, const struct contract_key *k);
+
+/* Returns whether the token names this audience. Every token has the audience "*". */
+bool token_has_audience(const struct token *t, const char *audience);
+
+/* Returns whether the token is meant for a gateway that trusts this issuer. If nothing in the
+ * issuer's entry selects its tokens, a token must name no audience, or that of WSO2's gateway (RFC
+ * 7519, 4.1.3). */
+bool issuer_accepts_audience(const struct contract_issuer *s, const struct token *t);
 
 /* REFUSAL_NONE if the claims satisfy the issuer at this time. The signature is not
  * looked at. */

@@ -222,6 +222,7 @@ static const size_t texts[] = {
 	offsetof(struct token, client),
 	offsetof(struct token, issuer),
 	offsetof(struct token, backend_jwt),
+	offsetof(struct token, binding),
 	offsetof(struct token, subject),
 	offsetof(struct token, application),
 	offsetof(struct token, application_id),

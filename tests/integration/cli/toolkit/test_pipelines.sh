@@ -135,7 +135,6 @@ s/staff: \[write\]/{a: [], b: []}/;s/securitySchemes: {/&a: {type: oauth2}, b: {
 s/staff: \[write\]/{a: [], key: []}/;s/securitySchemes: {/&a: {type: oauth2}, /|
 s/^    put:/&\n      x-scope: read/|!ScopeDropped
 s/^    put:/&\n      x-scope: write/|
-s/key: \[\]/key: [admin]/|ScopeDropped
 s/in: header/in: Query/|UnknownValue
 s/type: apiKey/type: apikey/|UnknownValue
 s/name: X-Key/nam: X-Key/|UnknownValue
@@ -164,7 +163,7 @@ END
 		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: key}, spec: {type: apiKey$1}}" >key.yaml
 		toolkit check api.yaml key.yaml --format json | jq -c '[.diagnostics[].code]'
 	}
-	same '["ScopeDropped"]' "$(codes '')"
+	same '["GuardCannotBeMet"]' "$(codes '')"
 	same '[]' "$(codes ', consumers: []')"
 }
 
@@ -333,18 +332,6 @@ test_check_notes_a_timeout_that_outlasts_a_rollout() {
 	echo '{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: edge}, spec: {drainSeconds: 120}}' >api/edge.yaml
 	toolkit check api --strict 2>"$TMP/notes"
 	fails grep 'a timeout is' "$TMP/notes"
-}
-
-test_check_notes_a_shared_key_that_accepts_every_token() {
-	cd "$(mktemp -d -p "$TMP")" || return
-	generated api
-	notes() { # FIELDS
-		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: login}, spec: {type: JWT, sharedKey: {secret: env, entry: KEY}, $1}}" >api/login.yaml
-		toolkit check api --strict &>"$TMP/notes" && { grep -o 'Security login.*accepts every token' "$TMP/notes" || true; }
-	}
-	expect 'Security login, spec.sharedKey: accepts every token' notes 'issuer: shop'
-	expect '' notes 'audience: authenticated'
-	expect '' notes 'claims: {token_type: [access]}'
 }
 
 test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {

@@ -171,7 +171,7 @@ static struct security_policy policy(struct arena *a)
 	struct security_policy_entry *e = arena_alloc(a, sizeof(*e));
 	struct security_key *k = arena_alloc(a, sizeof(*k));
 
-	*k = (struct security_key){ "id", "pem", 5, 7 };
+	*k = (struct security_key){ "id", "pem", 5, 7, NULL };
 	e->issuer = "https://i";
 	e->validate_subscription = true;
 	e->jwks_url = "https://i/keys";
