@@ -15,6 +15,7 @@
 #include "lib/plan/world.h"
 #include "security-svc/compile.h"
 #include "security-svc/shared_key.h"
+#include "security-svc/withdrawn.h"
 
 static bool consumer_has_key(const struct json *consumer, const struct map *hashes)
 {
@@ -146,12 +147,17 @@ const char *outdated_policy(const struct world *w, const struct security *s, str
 
 	if (!last.at || !security_policy_read(a, last.at, last.n, &policy, &ignored))
 		return NULL;
-	if (policy.type == SECURITY_JWT)
+	policy.closure = s->is_deny_too_large ? SECURITY_DENY_TOO_LARGE : NULL;
+	if (policy.type == SECURITY_JWT) {
+		withdrawn_issuers_remove(w, s, &policy);
 		shared_keys_update(w, s, &policy);
-	else if (policy.type == SECURITY_BASIC)
+	} else if (policy.type == SECURITY_BASIC) {
 		policy.entries = users_compile(w, s, &policy);
-	else if (policy.type == SECURITY_APIKEY)
+	} else if (policy.type == SECURITY_APIKEY) {
 		key_users_update(w, s, &policy);
+	} else if (!policy.closure && key_manager_is_withdrawn(w, s, &policy)) {
+		policy.closure = SECURITY_OTHER_KEY_MANAGER;
+	}
 	policy.deny = deny_union(a, policy.deny, s->deny);
 	/* Entries that were removed give way, because gateways could not load a longer list. */
 	if (s->deny && strlen(json_text(a, policy.deny)) > DENY_MAX_BYTES + DENY_RESERVE_BYTES)

@@ -1,8 +1,9 @@
 /* Updates the Secret that security-svc generates for gateways, while its Security is not Ready.
  *
- * The Secret keeps its last valid issuers, public keys and key manager. Revocations still apply, so
- * that a mistake elsewhere in the object cannot preserve a caller's access. Valid entries of `deny`
- * are added to the previous ones, and shared keys follow their Secrets. The users are those that
+ * The Secret gains no issuer, public key or key manager. Revocations still apply, so that a mistake
+ * elsewhere in the object cannot preserve a caller's access. What the spec no longer names is
+ * removed (withdrawn.h). Valid entries of `deny` are added to the previous ones, a list that is too
+ * large closes the Security, and shared keys follow their Secrets. The users are those that
  * are valid now. `consumers` is updated, too: an invalid consumer keeps its last valid form, but
  * only with the keys that it still lists.
  */

@@ -5,6 +5,7 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
@@ -71,6 +72,37 @@ static void check_name(const struct world *w, struct findings *f)
 	if (strlen(w->root_ref.name) > MAX_NAME)
 		finding_add(f, FINDING_INVALID_FIELD, "metadata.name",
 			"has more than %d characters", MAX_NAME);
+}
+
+#define CONSUMERS_REMOVED "was removed, so no key is accepted"
+
+/* Returns whether this object has had consumers. A Secret that another object controls is left from
+ * an earlier Security of the same name. The condition remembers it if the Secret is lost. */
+static bool consumers_were_listed(const struct world *w)
+{
+	const struct json *secret = world_get(
+		w, KIND_SECRET, w->root_ref.ns, security_policy_name(w->arena, w->root_ref.name));
+	const char *owner = json_get_str(meta_controller(secret), "uid");
+	const char *before = json_get_str(status_condition(w->root, COND_ACCEPTED), "message");
+	size_t n = 0;
+	const char *text = data_entry(w->arena, secret, SECURITY_POLICY_KEY, &n);
+	struct security_policy last;
+	struct err ignored;
+
+	if (!text)
+		return before && strstr(before, CONSUMERS_REMOVED);
+	return (!owner || str_eq(owner, meta_uid(w->root))) &&
+	       security_policy_read(w->arena, text, n, &last, &ignored) && last.consumers;
+}
+
+/* Without `consumers`, a Security accepts the keys of the portal and of gateways. */
+static void consumers_check_kept(
+	const struct world *w, const struct security *s, struct findings *f)
+{
+	if (s->type == SECURITY_APIKEY && !s->consumers.valid && consumers_were_listed(w))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.consumers",
+			CONSUMERS_REMOVED
+			"; write consumers: [], or delete the Security and create it again to accept the keys of the portal and of gateways");
 }
 
 static struct check refs_check(const struct world *w, const struct compiled *c)
@@ -207,6 +239,7 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	findings_init(&f, p->arena);
 	security_decode(p->arena, w->root, &s, &f);
 	check_name(w, &f);
+	consumers_check_kept(w, &s, &f);
 	if (str_eq(w->root_ref.ns, w->system_ns))
 		shared_keys_refuse(&s, &f);
 	if (!findings_fatal(&f))
