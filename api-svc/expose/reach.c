@@ -102,6 +102,12 @@ static const char *client_address_warning(const struct inputs *in, enum kind kin
 			kind_info(kind)->kind,
 			pods.trusts_proxy ? "callers can forge their address in X-Forwarded-For"
 					  : "the gateway sees the proxy's address");
+	if (pods.checks_peer && kind == KIND_NONE)
+		return NULL;
+	if (pods.checks_peer)
+		return arena_printf(in->arena,
+			"the gateway also checks the proxy's address for calls through the %s; %s",
+			kind_info(kind)->kind, trust_remedy(in));
 	if (pods.trusts_proxy &&
 		(pods.has_load_balancer || (kind == KIND_NONE && pods.has_default_proxies)))
 		return arena_printf(in->arena,

@@ -53,6 +53,8 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 	const enum operator_mode mode = gateway ? in->configured_mode : in->conf.mode;
 	const unsigned int proxies = proxies_trusted(&spec,
 		proxies_configured(&in->conf, mode, &spec, gateway || in->is_shared_gateway));
+	const bool has_default_proxies =
+		in->conf.trusted_proxies < 0 && !api_sets_variable(&spec, PROXIES_VARIABLE);
 
 	return (struct serving_pods){
 		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec.service_type,
@@ -62,8 +64,9 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 		.has_users_certificate = backend_tls_is_replaced(&in->conf, mode, &spec),
 		.trusts_proxy = proxies > 0,
 		.trusted_proxies = proxies,
-		.has_default_proxies =
-			in->conf.trusted_proxies < 0 && !api_sets_variable(&spec, PROXIES_VARIABLE),
+		.has_default_proxies = has_default_proxies,
+		.checks_peer = mode == OPERATOR_CLUSTER_IP && has_default_proxies &&
+			       !spec.http_route.is_set,
 	};
 }
 

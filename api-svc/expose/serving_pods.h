@@ -17,6 +17,9 @@ struct serving_pods {
 	bool trusts_proxy;
 	unsigned int trusted_proxies;
 	bool has_default_proxies; /* no setting has the number of trusted proxies */
+	/* Nobody knows whether a proxy is in front, so the connection's address has to pass
+	 * sourceRanges, too. */
+	bool checks_peer;
 };
 
 #define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"

@@ -64,6 +64,7 @@ struct rollback {
 	const struct json *entry;	  /* of status.history; NULL if there is no rollback */
 	const struct json *newest_scopes; /* see rollback_newest_scopes */
 	const char *unchecked_operations; /* see rollback_guards_check */
+	const char *stricter_operation;	  /* see rollback_stricter_operation */
 };
 
 /* A SharedGateway uses this struct, too. It has no documents, and only the fields for pods. */
@@ -97,6 +98,7 @@ struct inputs {
 
 	struct toolkit_security *securities;
 	size_t n_securities;
+	bool had_own_default;	/* the API has used its namespace's own default Security */
 	struct vec compromised; /* const char *: those that trust SECURITY_SAMPLE_KEY */
 	struct toolkit_endpoint_ref *endpoints;
 	size_t n_endpoints;

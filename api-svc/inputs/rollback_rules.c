@@ -134,6 +134,24 @@ const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 	return NULL;
 }
 
+const char *rollback_stricter_operation(const struct inputs *in,
+	const struct toolkit_inputs *target, const struct toolkit_scan *scan)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_inputs newest = *target;
+	struct toolkit_scan of_newest;
+
+	if (!in->rollback.entry || !scan->unconfirmed_scopes)
+		return NULL;
+	if (!newest_documents_read(scratch, in, &newest))
+		return scan->unconfirmed_scopes;
+	newest.fields = json_dup(scratch, in->api.settings);
+	toolkit_scan(scratch, &newest, &of_newest);
+	if (of_newest.unconfirmed_scopes && !of_newest.accepts_any_scope)
+		return NULL;
+	return scan->unconfirmed_scopes;
+}
+
 const struct json *rollback_newest_scopes(
 	struct arena *a, const struct inputs *in, const struct toolkit_inputs *target)
 {

@@ -32,6 +32,11 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 const char *rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct toolkit_inputs *target, struct toolkit_scan *scan);
 
+/* Returns an operation of the rollback's documents whose callers need several scopes by default.
+ * Returns NULL if there is none, or if the newest image relies on that default, too. */
+const char *rollback_stricter_operation(const struct inputs *in,
+	const struct toolkit_inputs *target, const struct toolkit_scan *scan);
+
 /* Returns {"<scope>": true} for the scopes that the newest image's
  * operations require. It is empty without a rollback, or if those documents are lost. */
 const struct json *rollback_newest_scopes(

@@ -35,10 +35,14 @@ static const char *policy_secret(const struct world *w, const char *security)
 	return security_policy_name(w->arena, object_name(security));
 }
 
+bool securities_has_own_default(const struct inputs *in)
+{
+	return in->had_own_default || world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
+}
+
 const char *securities_default(const struct inputs *in)
 {
-	if (in->scan.default_security &&
-		!world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY))
+	if (in->scan.default_security && !securities_has_own_default(in))
 		return in->scan.default_security;
 	return DEFAULT_SECURITY;
 }
@@ -73,14 +77,14 @@ const char *securities_audience(const struct inputs *in, const char *name, const
 
 /* Returns the Secret with a Security's compiled policy. The default Security falls back to the
  * operator's namespace if the API's has none. */
-static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
+static const struct json *find_policy(const struct inputs *in, const char *security)
 {
+	const struct world *w = in->world;
 	const char *secret = policy_secret(w, security);
-	const struct json *found =
-		world_get(w, KIND_SECRET, api_policy_object(security) ? w->system_ns : ns, secret);
+	const struct json *found = world_get(
+		w, KIND_SECRET, api_policy_object(security) ? w->system_ns : in->ns, secret);
 
-	if (found || !str_eq(security, DEFAULT_SECURITY) ||
-		world_get(w, KIND_SECURITY, ns, security))
+	if (found || !str_eq(security, DEFAULT_SECURITY) || securities_has_own_default(in))
 		return found;
 	return world_get(w, KIND_SECRET, w->system_ns, secret);
 }
@@ -118,7 +122,7 @@ static bool policy_parse(struct arena *a, const struct json *secret, struct secu
 
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret)
 {
-	return policy_parse(in->arena, find_policy(in->world, in->ns, name), ret, NULL);
+	return policy_parse(in->arena, find_policy(in, name), ret, NULL);
 }
 
 static void fill_issuer(
@@ -133,6 +137,7 @@ static void fill_issuer(
 	*ret = (struct toolkit_issuer){ .issuer = e->issuer,
 		.audience = e->audience,
 		.validate_subscription = e->validate_subscription,
+		.proxy_verifies_binding = e->proxy_verifies_binding,
 		.keys = keys,
 		.n_keys = n,
 		.jwks_url = e->uses_discovery ? NULL : e->jwks_url,
@@ -175,6 +180,7 @@ static struct toolkit_security security_of_policy(
 		s.endpoint = e->endpoint;
 		s.has_exact_endpoint = e->has_exact_endpoint;
 		s.audience = e->audience;
+		s.proxy_verifies_binding = e->proxy_verifies_binding;
 	}
 	return s;
 }
@@ -238,7 +244,7 @@ static const char *type_describe(const struct toolkit_security *s)
 
 bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret)
 {
-	const struct json *secret = find_policy(in->world, in->ns, name);
+	const struct json *secret = find_policy(in, name);
 	struct security_policy policy;
 
 	if (!policy_parse(in->arena, secret, &policy, NULL))
@@ -297,6 +303,11 @@ static bool api_names_securities(const struct inputs *in)
 
 static const char *missing_security_remedy(const struct inputs *in, const char *name)
 {
+	if (str_eq(name, DEFAULT_SECURITY) && in->had_own_default)
+		return arena_printf(in->arena,
+			"; create it again, or name another Security; to admit the callers of the installation's default instead, run kubectl annotate secret -n %s %s " ANNOTATION_OWN_DEFAULT
+			"-",
+			in->ns, names_deny_lists(in->arena, in->name));
 	if (str_eq(name, DEFAULT_SECURITY))
 		return " or in the operator's namespace; apply deploy/controller-configs/default_security_cr.yaml";
 	json_foreach (rule, json_get(in->api.settings, "operations"))
@@ -346,7 +357,7 @@ static void api_policy_security_read(struct inputs *in, const char *name, const 
  * only if it is required, but one that exists and is not ready always is. */
 static void read_security(const struct world *w, struct inputs *in, const char *name, bool required)
 {
-	const struct json *secret = find_policy(w, in->ns, name);
+	const struct json *secret = find_policy(in, name);
 
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (str_eq(in->securities[i].name, name))
@@ -386,8 +397,7 @@ struct check securities_check(const struct inputs *in, const struct contract *co
 			PATIENCE_NONE,
 			"anybody can sign tokens for this API: Security \"%s\" trusts the sample certificate; see kubectl describe security %s -n %s",
 			object_name(name), object_name(name),
-			json_str(json_path(find_policy(in->world, in->ns, name), "metadata",
-				"namespace", NULL)));
+			json_str(json_path(find_policy(in, name), "metadata", "namespace", NULL)));
 	if (!inputs_are_valid(in) && before)
 		return check_failed(in->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
 			PATIENCE_NONE, "%s", json_get_str(before, "message"));
@@ -443,8 +453,7 @@ static void schemes_bind(
 	const struct inputs *in, const struct toolkit_names *names, struct vec *bound)
 {
 	for (size_t i = 0; i < names->n; i++)
-		if (scheme_is_bound(in, names->at[i]) ||
-			find_policy(in->world, in->ns, names->at[i]))
+		if (scheme_is_bound(in, names->at[i]) || find_policy(in, names->at[i]))
 			vec_add(in->arena, bound, arena_dup(in->arena, names->at[i]));
 }
 
@@ -467,6 +476,9 @@ void securities_read(struct inputs *in)
 	const struct world *w = in->world;
 	const struct toolkit_scan *s = &in->scan;
 
+	in->had_own_default = meta_annotation(world_get(w, KIND_SECRET, in->ns,
+						      names_deny_lists(w->arena, in->name)),
+				      ANNOTATION_OWN_DEFAULT) != NULL;
 	in->securities = arena_alloc(
 		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
 	/* Each of these names needs a Security, unless it is optional. The default Security stands

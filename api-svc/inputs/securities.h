@@ -20,6 +20,14 @@ struct toolkit_security;
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
 
+/* On an API's Secret of deny lists: the API uses its namespace's own default Security, so the
+ * installation's must not replace that. Unlike the status, a Secret survives every restore. */
+#define ANNOTATION_OWN_DEFAULT "apim.wso2.com/own-default"
+
+/* Returns whether the API's namespace has its own default Security, or the API has used one that is
+ * now deleted. */
+bool securities_has_own_default(const struct inputs *in);
+
 /* Returns the default Security's name. An APIPolicy can choose another default, unless the API's
  * namespace has its own default Security. */
 const char *securities_default(const struct inputs *in);

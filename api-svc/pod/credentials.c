@@ -1,5 +1,6 @@
 #include "api-svc/pod/credentials.h"
 
+#include "api-svc/inputs/deleted_security.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/names.h"
@@ -61,9 +62,12 @@ void credentials_need(const struct inputs *in, struct needs *n)
 	const struct world *w = in->world;
 	struct vec copies = credentials_recorded(w);
 
-	vec_foreach (const char *, security, &copies)
-		need_input(
-			n, KIND_SECRET, w->root_ref.ns, security_policy_name(w->arena, security));
+	vec_foreach (const char *, security, &copies) {
+		security_need_presence(in, n, security);
+		if (security_is_deleted(in, security))
+			need_kept_child(n, KIND_SECRET, in->ns,
+				names_credentials(w->arena, in->name, security));
+	}
 }
 
 /* Readers of a pod's report cannot read the uid, so they cannot test a guess. */
@@ -76,20 +80,25 @@ const char *credentials_version(struct arena *a, const struct json *policy_secre
 	return base64_encode(a, json_sha256(scratch, salted), VERSION_DIGITS);
 }
 
-/* A Security that is gone leaves its copy as it is. */
+/* The copy of a deleted Security is closed. It is unchanged while only the policy is missing. */
 static void copy(struct plan *p, const struct inputs *in, const char *security)
 {
-	const struct json *from =
-		world_get(p->world, KIND_SECRET, in->ns, security_policy_name(p->arena, security));
+	struct arena *a = p->arena;
+	const char *name = names_credentials(a, in->name, security);
+	const bool is_deleted = security_is_deleted(in, security);
+	const struct json *from = world_get(p->world, KIND_SECRET, in->ns,
+		is_deleted ? name : security_policy_name(a, security));
 	const char *text = json_get_str(json_get(from, "data"), SECURITY_POLICY_KEY);
 
+	if (is_deleted)
+		text = deny_lists_close(a, text, SECURITY_DELETED);
 	if (text)
 		plan_apply_secret(p,
-			json_format(p->arena,
+			json_format(a,
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 				"'data':{'" SECURITY_POLICY_KEY "':%s,%s:%s}}",
-				names_credentials(p->arena, in->name, security), text,
-				CREDENTIALS_VERSION, credentials_version(p->arena, from)),
+				name, text, CREDENTIALS_VERSION,
+				is_deleted ? CREDENTIALS_CLOSED : credentials_version(a, from)),
 			from);
 }
 

@@ -1,8 +1,8 @@
 /* Copies of the credentials that an API's gateways check callers against.
  *
  * Public keys are in the stage. Shared keys and all other credentials are in the Security's
- * Secret, which goes with the Security. A gateway mounts a copy that is the API's, so what is in
- * use may be deleted: new pods start, and go on with what was last known. A copy follows its
+ * Secret, which goes with the Security. A gateway mounts a copy that is the API's, so new pods
+ * start after the Security is deleted, and serve the API's other callers. A copy follows its
  * Security whatever else is wrong with the API: a password that leaked is not to wait for a
  * document to be mended.
  */
@@ -24,6 +24,7 @@ struct world;
 #define CREDENTIALS_FOLDER "/etc/gateway/credentials"
 #define CREDENTIALS_SIGNING_KEY "backend-jwt.key"
 #define CREDENTIALS_VERSION "version" /* entry of a copy: what a pod reports once it uses it */
+#define CREDENTIALS_CLOSED "Y2xvc2Vk" /* that entry for a deleted Security: "closed" in base64 */
 
 /* Returns that entry, in base64, for the Secret with a Security's compiled policy. */
 const char *credentials_version(struct arena *a, const struct json *policy_secret);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/api_policies.h"
+#include "api-svc/inputs/deleted_security.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/membership.h"
@@ -17,6 +18,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
@@ -27,6 +29,7 @@
 
 enum {
 	MAX_CREDENTIALS = 100, /* limits what one member makes its SharedGateway read */
+	MAX_BASE64_BYTES = 1000 * 1024 / 3 * 4, /* of all entries; a Secret holds 1 MiB */
 };
 
 static const char *secret_name(const struct inputs *in)
@@ -39,8 +42,7 @@ static const struct json *live_secret(const struct inputs *in)
 	return world_get(in->world, KIND_SECRET, in->ns, secret_name(in));
 }
 
-/* Returns the names (const char *) of the Securities in the live Secret. */
-static struct vec deny_lists_securities(const struct inputs *in)
+struct vec deny_lists_securities(const struct inputs *in)
 {
 	struct vec names = { 0 };
 
@@ -85,6 +87,28 @@ static struct json *member_annotations(const struct inputs *in, bool keeps_unuse
 	return annotations;
 }
 
+/* Returns whether the Secret is to record that the API uses its namespace's own default Security.
+ */
+static bool own_default_is_used(const struct inputs *in, bool keeps_unused)
+{
+	if (str_eq(in->ns, in->world->system_ns))
+		return false;
+	return (keeps_unused && in->had_own_default) ||
+	       world_get(in->world, KIND_SECRET, in->ns,
+		       security_policy_name(in->arena, DEFAULT_SECURITY));
+}
+
+static struct json *secret_annotations(const struct inputs *in, bool keeps_unused)
+{
+	struct json *annotations = member_annotations(in, keeps_unused);
+
+	if (!own_default_is_used(in, keeps_unused))
+		return annotations;
+	annotations = annotations ? annotations : json_object(in->arena);
+	json_set_str(in->arena, annotations, ANNOTATION_OWN_DEFAULT, "true");
+	return annotations;
+}
+
 void deny_lists_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec names = deny_lists_securities(in);
@@ -93,7 +117,7 @@ void deny_lists_need(const struct inputs *in, struct needs *n)
 	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded))
 		need_kept_child(n, KIND_SECRET, in->ns, secret_name(in));
 	vec_foreach (const char *, name, &names)
-		securities_need_policy(in, n, name);
+		security_need_presence(in, n, name);
 }
 
 const char *deny_lists_entry(const struct inputs *in, const char *security)
@@ -108,18 +132,56 @@ const char *deny_lists_entry(const struct inputs *in, const char *security)
 	/* Pods that started before a Security got a shared key mount only this entry. */
 	if (!securities_get_public(in, security, &s) && policy.type != SECURITY_JWT)
 		return NULL;
-	text = json_canonical(
-		a, json_prune(json_format(a, "{'type':%s,'deny':%j}", s.type, policy.deny)));
+	text = json_canonical(a, security_policy_public_json(a, &policy));
 	return base64_encode(a, text, strlen(text));
+}
+
+const char *deny_lists_close(struct arena *a, const char *file, const char *closure)
+{
+	size_t n;
+	const char *text = file ? base64_decode(a, file, strlen(file), &n) : NULL;
+
+	text = security_policy_close(a, text, closure);
+	return text ? base64_encode(a, text, strlen(text)) : NULL;
 }
 
 static void entry_update(const struct inputs *in, const char *security, struct json *data)
 {
+	struct arena *a = in->arena;
+	const char *key = arena_printf(a, "%s" SUFFIX, security);
 	const char *entry = deny_lists_entry(in, security);
+	struct security_policy policy;
 
+	if (!entry && security_is_deleted(in, security))
+		entry = deny_lists_close(a, json_get_str(data, key), SECURITY_DELETED);
+	else if (!entry && securities_policy_get(in, security, &policy))
+		entry = deny_lists_close(a, json_get_str(data, key), SECURITY_OTHER_TYPE);
 	if (entry)
-		json_set_str(
-			in->arena, data, arena_printf(in->arena, "%s" SUFFIX, security), entry);
+		json_set_str(a, data, key, entry);
+}
+
+/* Closes the Securities with the largest lists until the API server accepts the Secret. Otherwise
+ * no further revocation would reach the pods. */
+static void entries_fit(struct arena *a, struct json *data)
+{
+	for (size_t tries = json_len(data); tries > 0; tries--) {
+		const char *largest = NULL;
+		size_t total = 0, largest_bytes = 0;
+
+		json_foreach (entry, data) {
+			const size_t bytes = span_of(json_str(entry)).n;
+
+			total += bytes;
+			if (bytes > largest_bytes && str_ends(json_key(entry), SUFFIX)) {
+				largest = arena_dup(a, json_key(entry));
+				largest_bytes = bytes;
+			}
+		}
+		if (total <= MAX_BASE64_BYTES || !largest)
+			return;
+		json_set_str(a, data, largest,
+			deny_lists_close(a, json_get_str(data, largest), SECURITY_DENY_TOO_LARGE));
+	}
 }
 
 /* Adds the Securities of the candidate for a SharedGateway, whose pods need a file for each. A
@@ -165,6 +227,9 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 			entry_update(in, in->securities[i].name, data);
 	vec_foreach (const char *, gateway, &in->gateways.shared)
 		candidate_entries_add(p, in, gateway, data);
+	entries_fit(p->arena, data);
+	if (in->had_own_default && !own_default_is_used(in, keeps_unused))
+		plan_requeue(p, 1); /* to read the installation's default Security */
 	/* Reconcile again, to remove the dependency on the Security of a dropped entry. */
 	json_foreach (entry, json_get(live_secret(in), "data"))
 		if (!json_get(data, json_key(entry)))
@@ -172,7 +237,7 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
-			secret_name(in), member_annotations(in, keeps_unused), data),
+			secret_name(in), secret_annotations(in, keeps_unused), data),
 		PLAN_URGENT);
 }
 

@@ -2,8 +2,9 @@
  * 106).
  *
  * The Secret has an entry <security>.json for each Security with public keys, even if that Security
- * denies nobody. Pods mount the whole Secret, so a new list reaches them without a restart, even
- * while the API is invalid.
+ * denies nobody. The entry also lists the Security's issuers, and is closed when the Security is
+ * deleted. Pods mount the whole Secret, so a change reaches them without a restart, even while the
+ * API is invalid.
  *
  * An APIPolicy's Security that accepts the portal's API keys also gets an entry.
  */
@@ -29,6 +30,13 @@ void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 /* Returns a Security's entry in base64, or NULL if the Security is gone or has credentials
  * other than a shared key. The entry never contains that key. */
 const char *deny_lists_entry(const struct inputs *in, const char *security);
+
+/* Works like security_policy_close, for an entry or a copy of credentials in base64. `file` may be
+ * NULL. */
+const char *deny_lists_close(struct arena *a, const char *file, const char *closure);
+
+/* Returns the names (const char *) of the Securities in the live Secret. */
+struct vec deny_lists_securities(const struct inputs *in);
 
 /* Returns the Securities (const char *) of which a member has copies of credentials. A member lists
  * them on this Secret, because its SharedGateway may not list Secrets. */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/deleted_security.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/names.h"
@@ -113,6 +114,10 @@ struct vec used_securities_find(const struct inputs *in, const struct vec *membe
 		files_add(a, &all, json_get(secret, "data"), m);
 		vec_foreach (const char *, name, &copies)
 			use_add(a, &all, name, m)->copier = m;
+		vec_foreach (struct used_security *, s, &all)
+			if (str_eq(s->name, DEFAULT_SECURITY) &&
+				meta_annotation(secret, ANNOTATION_OWN_DEFAULT))
+				s->had_own_default = true;
 	}
 	return all;
 }
@@ -124,6 +129,15 @@ static const struct object *policy_find(const struct inputs *in, const struct us
 	return world_find(in->world, KIND_SECRET, in->ns, security_policy_name(in->arena, s->name));
 }
 
+/* Returns the gateway's inputs, changed to resolve the Security's name as its members do. */
+static struct inputs inputs_for(const struct inputs *gateway, const struct used_security *s)
+{
+	struct inputs in = *gateway;
+
+	in.had_own_default = s->had_own_default;
+	return in;
+}
+
 void used_securities_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec members = members_read(in);
@@ -131,8 +145,9 @@ void used_securities_need(const struct inputs *in, struct needs *n)
 
 	vec_foreach (const struct used_security *, s, &all) {
 		const struct object *policy = policy_find(in, s);
+		const struct inputs of_members = inputs_for(in, s);
 
-		securities_need_policy(in, n, s->name);
+		security_need_presence(&of_members, n, s->name);
 		if (s->copier && policy && !policy->json)
 			member_source_need(in, s->copier,
 				names_credentials(in->arena, s->copier->name, s->name), n);
@@ -167,12 +182,24 @@ static struct security_file copied_file(const struct inputs *in, const struct us
 		json_path(copy, "data", CREDENTIALS_VERSION, NULL) };
 }
 
+static struct security_file file_close(struct arena *a, struct security_file last)
+{
+	const char *text = deny_lists_close(a, json_str(last.text), SECURITY_DELETED);
+
+	return (struct security_file){ text ? json_string(a, text) : NULL,
+		last.version ? json_string(a, CREDENTIALS_CLOSED) : NULL };
+}
+
 /* A member's copy comes last, because it could undo a revocation that the pods already have. */
 struct security_file used_security_file(const struct inputs *in, const struct used_security *s)
 {
-	struct security_file file = present_file(in, s);
+	const struct inputs of_members = inputs_for(in, s);
+	struct security_file file = present_file(&of_members, s);
 
+	if (file.text)
+		return file;
+	file = packed_file(in, s->name);
 	if (!file.text)
-		file = packed_file(in, s->name);
-	return file.text ? file : copied_file(in, s);
+		file = copied_file(in, s);
+	return security_is_deleted(&of_members, s->name) ? file_close(in->arena, file) : file;
 }

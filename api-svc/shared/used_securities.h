@@ -28,13 +28,14 @@ struct used_security {
 	struct vec members;	      /* struct member * */
 	const struct member *copier;  /* a member with a copy of its credentials, or NULL */
 	const struct json *deny_list; /* a member's copy of its deny list, or NULL */
+	bool had_own_default;	      /* see struct inputs; true if it is so for any member */
 };
 
 /* Returns the Securities (struct used_security *) that these members use. */
 struct vec used_securities_find(const struct inputs *in, const struct vec *members);
 void used_securities_need(const struct inputs *in, struct needs *n);
 
-/* Returns the file that pods should have. A deleted Security keeps its last contents. */
+/* Returns the file that pods should have. That of a deleted Security is closed. */
 struct security_file used_security_file(const struct inputs *in, const struct used_security *s);
 
 /* Returns the key of a Security's file in a live pack, whichever member it is for, or NULL. */

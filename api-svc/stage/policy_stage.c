@@ -118,7 +118,7 @@ static bool own_default_applies(const struct inputs *in, const struct toolkit_in
 	struct toolkit_security own;
 
 	if (!str_eq(stage->settings.default_security, DEFAULT_SECURITY) ||
-		!world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY))
+		!securities_has_own_default(in))
 		return false;
 	return security_find(stage, DEFAULT_SECURITY) ||
 	       securities_get_public(in, DEFAULT_SECURITY, &own);

@@ -205,6 +205,8 @@ void configuration_fill(const struct inputs *in, struct pod *pod)
 	if (proxies > 0)
 		pod_add_variable(pod, "GATEWAY_TRUSTED_PROXIES",
 			arena_printf(in->arena, "%d", (int)proxies));
+	if (serving_pods_of(in, NULL).checks_peer)
+		pod_add_variable(pod, "GATEWAY_CHECK_PEER", "1");
 	if (!routes_allow_http(in))
 		pod_add_variable(pod, "GATEWAY_HTTPS_ONLY", "1");
 	if (in->conf.api_key_max_s > 0)

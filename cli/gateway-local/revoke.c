@@ -28,7 +28,8 @@ static struct ref security_resolve(const struct cluster *c, const char *ns, cons
 	return own;
 }
 
-static bool file_update(const struct cluster *c, const char *ns, const char *path, struct err *err)
+static bool file_update(const struct cluster *c, const char *ns, const char *path, bool is_complete,
+	struct err *err)
 {
 	struct arena *a = c->arena;
 	const char *file = strrchr(path, '/') + 1;
@@ -38,7 +39,10 @@ static bool file_update(const struct cluster *c, const char *ns, const char *pat
 	last.at = file_read(a, path, JSON_MAX_TEXT, &last.n, err);
 	if (!last.at)
 		return false;
-	const char *text = cluster_outdated_policy(c, security_resolve(c, ns, name), last);
+	const struct ref security = security_resolve(c, ns, name);
+	const char *text = is_complete && !cluster_get(c, security)
+				   ? security_policy_close(a, last.at, SECURITY_DELETED)
+				   : cluster_outdated_policy(c, security, last);
 	struct json *policy = text ? json_parse(a, text, strlen(text), err) : NULL;
 
 	if (!policy)
@@ -53,12 +57,14 @@ bool revocations_apply(const struct source *s, const char *gateway_dir, struct e
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct vec files = paths_list(a, path_join(a, gateway_dir, "credentials"));
-	const struct vec manifests = manifests_read_valid(a, s->path);
+	bool is_complete;
+	const struct vec manifests = manifests_read_valid(a, s->path, &is_complete);
 	const struct cluster c = cluster_of_manifests(a, &manifests, s->ns, s->key_seed);
 
 	vec_foreach (const char *, path, &files)
 		if (str_ends(path, SUFFIX) &&
-			!file_update(&c, s->ns ? s->ns : CLUSTER_DEFAULT_NAMESPACE, path, err))
+			!file_update(&c, s->ns ? s->ns : CLUSTER_DEFAULT_NAMESPACE, path,
+				is_complete, err))
 			return false;
 	return true;
 }

@@ -10,8 +10,8 @@
 struct err;
 struct source;
 
-/* Updates the credentials in the gateway's folder from the manifests that can still be read. Those
- * of a Security that is not among them are unchanged. */
+/* Updates the credentials in the gateway's folder from the manifests that can still be read. A
+ * Security that is not among them counts as deleted, unless a file is unreadable. */
 bool revocations_apply(const struct source *s, const char *gateway_dir, struct err *err) MUST_CHECK;
 
 #endif

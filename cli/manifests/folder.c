@@ -68,17 +68,21 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 		vec_add(a, manifests, api);
 }
 
-struct vec manifests_read_valid(struct arena *a, const char *path)
+struct vec manifests_read_valid(struct arena *a, const char *path, bool *ret_is_complete)
 {
 	const struct vec below = paths_list(a, path);
 	struct vec manifests = { 0 };
 
+	*ret_is_complete = below.n > 0;
 	vec_foreach (const char *, name, &below) {
 		struct toolkit_document file = { 0 };
 		struct err ignored;
 
-		if (document_file_read(a, name, &file, &ignored))
-			(void)manifests_add(a, &file, &manifests);
+		/* An empty file may be a manifest that is being saved. */
+		if (!document_file_read(a, name, &file, &ignored) || file.n == 0 ||
+			(!manifests_add(a, &file, &manifests) &&
+				!file_parse(a, &file, true, &ignored)))
+			*ret_is_complete = false;
 	}
 	return manifests;
 }

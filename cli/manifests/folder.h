@@ -10,7 +10,7 @@ bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manife
 	struct toolkit_diagnostics *ret, struct err *err) MUST_CHECK;
 
 /* Returns the manifests (struct manifest *) of a folder or file, without those of the files that
- * cannot be read or parsed. */
-struct vec manifests_read_valid(struct arena *a, const char *path);
+ * cannot be read or parsed. *ret_is_complete is false if there is such a file. */
+struct vec manifests_read_valid(struct arena *a, const char *path, bool *ret_is_complete);
 
 #endif

@@ -251,7 +251,7 @@ void toolkit_check_inputs(
 		const struct vec lists = model_security_lists(a, m, true);
 
 		vec_foreach (struct model_security *, s, &lists)
-			requirements_check(&m->reader, in, s);
+			requirements_check(&m->reader, s);
 		credential_places_warn(in, m);
 		key_notes_add(in, m);
 		health_check_coverage(&in->settings, m);

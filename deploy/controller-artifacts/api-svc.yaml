@@ -146,6 +146,10 @@ rules:
   - apiGroups: [""]
     resources: [configmaps, secrets]
     verbs: [get]
+  # The operator's own namespace. While that is being deleted, the loss of its Securities closes no gateway.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   # The ConfigMaps claim-*, which record the API that holds each base path.
   - apiGroups: [""]
     resources: [configmaps]

@@ -23,14 +23,16 @@ now "the second to the partner's" request 200 petstore /stores/v1/store/inventor
 now "the partner's is no good for the first" fault 401 900901 petstore /pets/v1/pet/55 -H "Authorization: Bearer $partner"
 now "nor the default one for the second" fault 401 900901 petstore /stores/v1/store/inventory -H "Authorization: Bearer $TOKEN"
 
-# What is deleted while it is used: the last good image serves.
+# Deleting a Security ends only its own credentials.
 before="$(rollout_of petstore) $(jobs_of petstore)"
 k delete security partner >/dev/null
 within 30 "a Security that is in use may be deleted, and the API says that it misses it" is petstore ResolvedRefs 'False SecurityNotFound: *"partner"*'
-now "its document still answers to the partner's token" request 200 petstore /stores/v1/store/inventory -H "Authorization: Bearer $partner"
-now "and to nobody else's" fault 401 900901 petstore /stores/v1/store/inventory -H "Authorization: Bearer $TOKEN"
+within 30 "the partner's token gets 503" request 503 petstore /stores/v1/store/inventory -H "Authorization: Bearer $partner"
+now "the default Security does not replace it" fault 401 900901 petstore /stores/v1/store/inventory -H "Authorization: Bearer $TOKEN"
+now "the other document still answers" has_body 200 petstore /pets/v1/pet/55 Rex
 k apply -f "$here/partner-security.yaml" >/dev/null
 within 30 "when it returns, the API is ready again" ready petstore
+within 30 "and the partner is let in" request 200 petstore /stores/v1/store/inventory -H "Authorization: Bearer $partner"
 same "nothing was built or rolled out for that" "$before" "$(rollout_of petstore) $(jobs_of petstore)"
 
 # A name for a Service that exists: deleting the TargetEndpoint takes nothing away that serves.

@@ -32,7 +32,7 @@ portal_use
 default_security() { ks get security default-security-jwt -o 'jsonpath={.metadata.uid} {.spec}'; }
 ks create secret generic partner-certificate --from-file="$TMP/partner.crt" >/dev/null
 now "an administrator adds an issuer to the default Security" ks patch security default-security-jwt --type=merge \
-	-p '{"spec": {"securityConfig": [{"issuer": "https://partner.example", "certificate": "partner-certificate"}]}}'
+	-p '{"spec": {"securityConfig": [{"issuer": "https://partner.example", "audience": "stores", "certificate": "partner-certificate"}]}}'
 edited=$(default_security)
 
 loads_start

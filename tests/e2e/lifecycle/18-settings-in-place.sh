@@ -38,7 +38,7 @@ now "apictl wait ends after an edit of a password" awaited
 now "the old password is refused" request 401 store $products -u u:first
 
 accepted=$(revision store)
-issuers '{issuer: misspelt, jwksURL: "http://products/absent"}'
+issuers "$good, {issuer: misspelt, jwksURL: 'http://products/absent'}"
 now "an issuer whose keys cannot be fetched is refused" is_refused
 same "the pod and its revision have stayed" "$pod $accepted" "$(pods_of store) $(revision store)"
 no_request_failed "no call has failed"

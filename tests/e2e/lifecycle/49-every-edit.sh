@@ -154,7 +154,7 @@ row loaded nothing "TargetEndpoint, port" target store '{"port": 81}'
 ports() { k get service store -o json | jq -r '[.spec.ports[].port] | sort | join(" ")'; }
 same "the former port is kept for gateways that go" "80 81" "$(ports)"
 row loaded nothing "RateLimiting" limit plenty 900
-row loaded nothing "Security" patch security partner '{"spec": {"securityConfig": [{"certificate": "partner-certificate", "issuer": "https://partner.example"}]}}'
+row loaded nothing "Security" patch security partner '{"spec": {"securityConfig": [{"certificate": "partner-certificate", "issuer": "https://partner.example", "audience": "*"}]}}'
 rm "$TMP"/partner.{key,crt}
 NEW_PARTNER=$(partner)
 row loaded nothing "its certificate Secret" certificate partner-certificate
@@ -227,7 +227,7 @@ again_there plenty
 within 30 "- and put right when it is there again" ready edits
 row nothing nothing "a Security in use, deleted" k delete security partner
 within 20 "which is said" is edits ResolvedRefs 'False SecurityNotFound: *"partner"*'
-now "its partner is let in on" by_partner 200 "$NEW_PARTNER"
+within 30 "its partner gets 503" by_partner 503 "$NEW_PARTNER"
 again_there partner
 within 30 "- and put right when it is there again" ready edits
 row nothing nothing "a TargetEndpoint in use, deleted" k delete targetendpoint stock

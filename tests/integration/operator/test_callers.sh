@@ -45,6 +45,26 @@ test_2_access_is_taken_away_while_api_and_security_are_invalid() {
 	condition security staff ResolvedRefs False SecretNotFound
 }
 
+# This API server has no garbage collector, so the test deletes the compiled Secrets itself.
+test_3_deleting_a_security_closes_its_file_until_it_is_created_again() {
+	local closed='any(.deny[]?; .values == ["was deleted"])'
+	k delete security/staff security/jobs
+	k delete --ignore-not-found secret/staff-security secret/jobs-security
+	eventually mounted store-deny-lists staff.json "($closed) and .entries == [] and .deny[0].values == [\"mallory\"]"
+	eventually mounted store-credentials-jobs security.json "$closed"
+	security staff '{"type": "JWT", "issuer": "https://login.example"}'
+	eventually mounted store-deny-lists staff.json "($closed | not) and .entries[0].issuer == \"https://login.example\""
+}
+
+test_4_deleting_the_installations_default_security_closes_its_file() {
+	kubectl apply -f - <<<'{"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "default-security-jwt", "namespace": "wso2-system"},
+		"spec": {"type": "JWT", "issuer": "https://company.example"}}'
+	api plain default-security-jwt
+	eventually mounted plain-deny-lists default-security-jwt.json '.entries[0].issuer == "https://company.example"'
+	kubectl delete -n wso2-system --ignore-not-found security/default-security-jwt secret/default-security-jwt-security
+	eventually mounted plain-deny-lists default-security-jwt.json '.deny[0].values == ["was deleted"]'
+}
+
 install_operator
 k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://products"]}, paths: {/x: {get: {responses: {200: {description: ok}}}}}}' >/dev/null

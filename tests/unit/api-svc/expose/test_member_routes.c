@@ -239,11 +239,11 @@ static void warnings_about_the_clients_address_follow_the_shared_pods(void **sta
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = sharing_with_member(a);
 
-	served_spec(s, "{'sourceRanges':{'allow':['192.0.2.0/24']}}");
+	served_spec(s, "{'httpRoute':{},'sourceRanges':{'allow':['192.0.2.0/24']}}");
 	sharing_settle(s);
-	served_says(s, "UnusedFields", "in spec.environmentVariables of the SharedGateway");
+	served_says(s, "UnusedFields", "also checks the proxy's address");
 	served_put(s, "SharedGateway", "team",
-		"'spec':{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=0']}");
+		"'spec':{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=1']}");
 	sharing_settle(s);
 	served_says(s, "UnusedFields", "absent");
 }

@@ -167,7 +167,7 @@ static void source_ranges_warn_of_an_address_that_is_not_the_callers(void **stat
 		{ "default", "{}", "{'preserveClientAddress':'true'}", "absent" },
 		{ "default", "{}", "{'preserveClientAddress':'true','trustedProxies':'1'}",
 			"can forge" },
-		{ "clusterIP", "{}", "{}", "can forge" },
+		{ "clusterIP", "{}", "{}", "absent" },
 		{ "clusterIP", "{}", "{'trustedProxies':'0'}", "absent" },
 		{ "clusterIP", "{}", "{'trustedProxies':'1'}", "absent" },
 		{ "ingress", "{}", "{}", "absent" },

@@ -115,11 +115,13 @@ static void a_full_gateway_refuses_only_new_consumers(void **state UNUSED)
 	served_says(s, "Stalled", "absent");
 }
 
-static void a_deleted_security_keeps_its_file_even_if_the_packs_are_lost(void **state UNUSED)
+static void a_security_without_its_secret_keeps_its_file_even_if_the_packs_are_lost(
+	void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = gateway_new(a, true);
 
+	served_put(s, "Security", "keys", "'spec':{'type':'apiKey'}");
 	memory_delete(&s->memory, KIND_SECRET, "shop", "keys-security");
 	memory_delete(&s->memory, KIND_SECRET, "shop", "login-security");
 	sharing_step(s);
@@ -158,7 +160,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(members_share_the_file_of_a_large_security),
 		cmocka_unit_test(a_full_gateway_refuses_only_new_consumers),
-		cmocka_unit_test(a_deleted_security_keeps_its_file_even_if_the_packs_are_lost),
+		cmocka_unit_test(
+			a_security_without_its_secret_keeps_its_file_even_if_the_packs_are_lost),
 		cmocka_unit_test(the_members_of_5000_consumers_fit_into_api_svc),
 	};
 

@@ -327,6 +327,26 @@ static void a_rollback_keeps_the_groups_of_the_scopes_that_it_brings_back(void *
 	}
 }
 
+static void a_rollback_names_an_operation_that_needs_further_scopes(void **state UNUSED)
+{
+#define TWO_SCOPES(more) "/refunds: {post: {security: [login: [read, pay]]" more "}}"
+	static const char *const newest[] = { TWO_SCOPES(", summary: b"),
+		TWO_SCOPES(", x-wso2-scopes: any"),
+		"/refunds: {post: {security: [login: [read], login: [pay]]}}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(newest); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, false);
+		release(TWO_SCOPES(""), "{}");
+		release(newest[i], "{}");
+		assert_true(roll_back());
+		assert_int_equal(
+			strstr(output, "all listed scopes, for example at: POST /refunds") != NULL,
+			i > 0);
+	}
+}
+
 /* ---- operations that the newest image lacks ---- */
 
 static void edit(const char *spec)
@@ -675,6 +695,7 @@ int main(void)
 			the_printed_rule_combines_those_of_tags_prefixes_and_the_operation),
 		cmocka_unit_test(a_restored_scope_keeps_its_groups_in_any_order_of_the_files),
 		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
+		cmocka_unit_test(a_rollback_names_an_operation_that_needs_further_scopes),
 		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
 		cmocka_unit_test(a_rollback_leaves_no_guarded_operation_to_a_route),
 		cmocka_unit_test(a_rollback_is_refused_if_the_documents_to_compare_are_lost),
