@@ -1,6 +1,7 @@
 #include "cli/manifests/review/changes.h"
 
 #include "cli/manifests/review/access.h"
+#include "cli/manifests/review/callers.h"
 #include "cli/manifests/review/defaults.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/portal.h"
@@ -12,12 +13,14 @@ void changes_of_installation(struct review *r)
 	portal_review_default_role(r);
 }
 
-void changes_of_security(struct review *r UNUSED, const struct security *s UNUSED)
+void changes_of_security(struct review *r, const struct security *s)
 {
+	callers_review_security(r, s);
 }
 
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
+	callers_review_api(r, in, contract);
 	portal_review_scopes(r, in);
 	if (!contract)
 		return;
