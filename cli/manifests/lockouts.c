@@ -1,17 +1,13 @@
 #include "cli/manifests/lockouts.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "cli/manifests/declared.h"
+#include "cli/manifests/security_edits.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/openapi/reader.h"
 #include "lib/api/apipolicy.h"
-#include "lib/api/finding.h"
 #include "lib/api/limit/policies.h"
-#include "lib/api/security.h"
 #include "lib/base/arena.h"
-#include "lib/base/map.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 
 static struct place object_place(
 	struct arena *a, const char *kind, const char *name, const char *part)
@@ -35,39 +31,6 @@ static void states_compare(struct reader *r, const struct inputs *old, const str
 	if (str_eq(now, "BLOCKED"))
 		reader_warn(r, "ApiBlocked", p,
 			"is BLOCKED now, which locks out its callers; check that this is intended");
-}
-
-/* ---- consumers ---- */
-
-static const struct json *consumers_of(
-	struct arena *a, const struct version *v, const char *security)
-{
-	const struct json *object = declared_security(v->cluster, v->resolved->ns, security);
-	struct findings ignored;
-
-	findings_init(&ignored, a);
-	return consumers_decode(&ignored, json_get(object, "spec")).valid;
-}
-
-static void consumers_compare(struct reader *r, const struct version *old,
-	const struct version *fresh, const char *security)
-{
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct json *before = consumers_of(scratch, old, security);
-	const struct json *after = consumers_of(scratch, fresh, security);
-	struct map kept = { 0 };
-
-	json_foreach (consumer, after)
-		map_set(scratch, &kept, span_of(json_get_str(consumer, "name")), &kept);
-	json_foreach (consumer, before) {
-		const struct span name = span_of(json_get_str(consumer, "name"));
-
-		if (!map_get(&kept, name))
-			reader_warn(r, "ConsumerRemoved",
-				object_place(r->a, "Security", security,
-					arena_printf(scratch, "consumer %s", name.at)),
-				"was removed, so its keys get 401; check that it no longer calls");
-	}
 }
 
 /* ---- limits ---- */
@@ -181,11 +144,8 @@ void lockouts_warn(struct arena *a, const struct version *old, const struct vers
 	if (!old->resolved || !fresh->resolved)
 		return;
 	states_compare(&r, old->resolved, fresh->resolved);
-	for (size_t i = 0; i < old->inputs.n_securities; i++) {
-		const struct toolkit_security *s = &old->inputs.securities[i];
-
-		if (s->has_consumers && security_find(&fresh->inputs, s->name))
-			consumers_compare(&r, old, fresh, s->name);
-	}
+	for (size_t i = 0; i < old->inputs.n_securities; i++)
+		if (security_find(&fresh->inputs, old->inputs.securities[i].name))
+			security_edits_warn(&r, old, fresh, old->inputs.securities[i].name);
 	limits_compare(&r, old->resolved, fresh->resolved);
 }

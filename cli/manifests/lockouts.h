@@ -5,7 +5,7 @@
 
 #include "cli/manifests/versions.h"
 
-/* Warns of a retired or blocked API, a removed consumer and a lower limit. An object is compared
+/* Warns of a retired or blocked API, an edited Security and a lower limit. An object is compared
  * only if both versions have it, because it may be kept outside the files. */
 void lockouts_warn(struct arena *a, const struct version *old, const struct version *fresh,
 	struct toolkit_diagnostics *ret);

@@ -138,7 +138,10 @@ s/PUBLISHED/BLOCKED/|ApiBlocked
 s/PUBLISHED/DEPRECATED/|
 /reports/d|ConsumerRemoved
 /consumers/,/reports/d|ConsumerRemoved
-s/b000/c000/|
+s/b000/c000/|CallerLockedOut
+s/\[b000[0-9]*/&, c000000000000000000000000000000000000000000000000000000000000000/|
+s/name: billing/&, scopes: [read]/|
+s/type: apiKey/&\n  deny: [{claim: sub, values: [billing]}]/|CallerLockedOut
 s/600/599/|LimitLowered
 s/600/601/|
 s/: min/: hour/|LimitLowered
@@ -155,6 +158,52 @@ s/600}/5}\n  stopOnQuotaReach: false/|
 END
 	toolkit diff new.yaml old.yaml
 	fails_with 1 'RateLimiting per-user, calls: allows 600 in 1 min instead of any number' toolkit diff new.yaml old.yaml --strict
+}
+
+test_edits_of_a_security_that_lock_callers_out_are_reported() {
+	stock_write
+	sed -i 's/\[jobs\]/[jobs, staff]/; s/name: billing/&, scopes: [read, pay], claims: {team: red}/' old.yaml
+	cat >>old.yaml <<'END'
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: staff}
+spec:
+  type: JWT
+  securityConfig:
+    - {issuer: "https://one.example", audience: shop, claims: {azp: [web, app]}}
+    - {issuer: "https://two.example", audience: "*", proxyVerifiesBinding: true}
+END
+	edits_have_codes <<'END'
+s/read, pay/read/|CallerLockedOut
+s/team: red/team: blue/|CallerLockedOut
+s/one.example/new.example/|CallerLockedOut
+/two.example/d|CallerLockedOut
+/two.example/{p;s/two/three/}|
+s/audience: shop/audience: store/|CallerLockedOut
+s/audience: shop/audience: "*"/|
+s/audience: shop, //|
+s/audience: "\*", //|CallerLockedOut
+s,audience: "\*",claims: {iss: ["https://two.example"]},|
+s/web, app/web/|CallerLockedOut
+s/web, app/&, cli/|
+s/azp:/verified: [true], &/|CallerLockedOut
+s/audience: shop/&, validateSubscription: true/|CallerLockedOut
+s/, proxyVerifiesBinding: true//|CallerLockedOut
+END
+}
+
+test_check_refuses_one_key_for_two_callers() {
+	stock_write
+	sed -i 's/\[jobs\]/[jobs, partners]/' old.yaml
+	partner() { # NAME
+		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: partners},
+			spec: {type: apiKey, consumers: [{name: $1, keySha256: [$(printf 'a%063d' 1)]}]}}" | tr -d '\t\n' >partners.yaml
+	}
+	partner billing
+	toolkit check old.yaml partners.yaml
+	partner acme
+	fails_with 1 'has the same key as' toolkit check old.yaml partners.yaml
 }
 
 test_a_limit_of_several_routes_is_noted_explained_and_compared() {
@@ -189,13 +238,13 @@ s/min}/min, countTogether: false}/|
 END
 }
 
-test_the_guide_for_leaks_lets_only_a_removed_consumer_pass() {
+test_the_guide_for_leaks_lets_only_a_locked_out_caller_pass() {
 	local command
 	command=$(grep '^apictl diff' "$leak_guide")
 	stock_write
 	mkdir old new
 	cp old.yaml old/api.yaml
-	sed /reports/d old.yaml >new/api.yaml
+	sed '/reports/d; s/a000/c000/' old.yaml >new/api.yaml
 	fails_with 1 'Security jobs, consumer reports: was removed' toolkit diff old new --strict
 	eval "${command/apictl/toolkit}"
 	sed -i s/600/5/ new/api.yaml
