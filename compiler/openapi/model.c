@@ -1,11 +1,11 @@
 #include "compiler/openapi/model.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -35,26 +35,12 @@ enum method model_method_of(const struct reader *r, const char *key)
 
 char *model_path_decode(struct arena *a, const char *text)
 {
-	char *out = arena_alloc(a, strlen(text) + 1);
-	size_t n = 0;
+	struct span decoded;
 
-	for (; *text; text++) {
-		char digits[3] = { 0 };
-
-		if (*text != '%') {
-			out[n++] = *text;
-			continue;
-		}
-		if (!isxdigit((unsigned char)text[1]) || !isxdigit((unsigned char)text[2]))
-			return NULL;
-		memcpy(digits, text + 1, 2);
-		out[n] = (char)strtoul(digits, NULL, 16);
-		if (out[n] == '\0' || out[n] == '/')
-			return NULL;
-		n++;
-		text += 2;
-	}
-	return out;
+	if (strstr(text, "%00") || strcasestr(text, "%2F") ||
+		!percent_decode(a, span_of(text), ' ', &decoded))
+		return NULL;
+	return arena_dupn(a, decoded.at, decoded.n);
 }
 
 bool model_status_parse(const char *key, uint16_t *ret)

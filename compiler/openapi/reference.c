@@ -1,10 +1,9 @@
 #include "compiler/openapi/reference.h"
 
-#include <ctype.h>
-
 #include "compiler/openapi/reader.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
@@ -13,27 +12,6 @@ enum {
 	MAX_SEARCHED = 16, /* a larger object gets an index */
 	MAX_REFS = 10,	   /* one behind the other */
 };
-
-/* "%7B" → "{": a pointer is the fragment of a URI. */
-static char *uri_decoded(struct arena *a, const char *text)
-{
-	char *out = arena_alloc(a, strlen(text) + 1);
-	size_t n = 0;
-
-	for (; *text; text++) {
-		char digits[3] = { 0 };
-
-		out[n] = *text;
-		if (*text == '%' && isxdigit((unsigned char)text[1]) &&
-			isxdigit((unsigned char)text[2])) {
-			memcpy(digits, text + 1, 2);
-			out[n] = (char)strtoul(digits, NULL, 16);
-			text += 2;
-		}
-		n++;
-	}
-	return out;
-}
 
 /* "~1" → "/", "~0" → "~" (RFC 6901). */
 static char *pointer_token(struct arena *a, const char *at, size_t n)
@@ -84,7 +62,7 @@ struct vec reference_tokens(struct arena *a, const char *fragment)
 {
 	struct vec tokens = { 0 };
 
-	for (const char *at = uri_decoded(a, fragment); *at;) {
+	for (const char *at = percent_decode_string(a, fragment); *at;) {
 		size_t n = strcspn(++at, "/");
 
 		vec_add(a, &tokens, pointer_token(a, at, n));
@@ -166,7 +144,7 @@ const char *reference_file(struct arena *a, const char *ref)
 {
 	if (ref[strcspn(ref, ":/#")] == ':' || str_starts(ref, "//"))
 		return NULL;
-	return uri_decoded(a, arena_dupn(a, ref, strcspn(ref, "#")));
+	return percent_decode_string(a, arena_dupn(a, ref, strcspn(ref, "#")));
 }
 
 const char *reference_remedy(struct arena *a, const char *ref)

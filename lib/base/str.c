@@ -7,6 +7,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/percent.h"
 
 void str_init(struct str *s, struct arena *a, size_t max_bytes)
 {
@@ -87,19 +88,7 @@ void str_addf(struct str *s, const char *fmt, ...)
 
 void str_add_url(struct str *s, const char *text)
 {
-	static const char hex[] = "0123456789ABCDEF";
-
-	for (; *text; text++) {
-		unsigned char c = (unsigned char)*text;
-
-		if (isalnum(c) || strchr("-._~", c)) {
-			str_addc(s, (char)c);
-		} else {
-			const char esc[3] = { '%', hex[c >> 4], hex[c & 15] };
-
-			str_addn(s, esc, sizeof(esc));
-		}
-	}
+	percent_encode(s, span_of(text), PERCENT_UNRESERVED);
 }
 
 void str_add_xml(struct str *s, const char *text, size_t n)

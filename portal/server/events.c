@@ -8,6 +8,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/bus/ops.h"
 #include "lib/json/json.h"
@@ -70,11 +71,7 @@ static const char *header_text(struct arena *a, const char *text)
 	struct str s;
 
 	str_init(&s, a, 3 * strlen(text) + 1);
-	for (const unsigned char *c = (const unsigned char *)text; *c; c++)
-		if (*c <= ' ' || *c > '~' || *c == '"' || *c == '%')
-			str_addf(&s, "%%%02X", *c);
-		else
-			str_addc(&s, (char)*c);
+	percent_encode(&s, span_of(text), PERCENT_UNRESERVED "!#$&'()*+,/:;<=>?@[\\]^`{|}");
 	return s.ptr;
 }
 

@@ -1,39 +1,26 @@
 #include "gateway/core/auth/place.h"
 
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 /* Percent-decodes as backends do: "+" is a space, and an invalid "%" is kept. */
-static struct span percent_decode(struct arena *a, struct span s)
+static struct span query_decode(struct arena *a, struct span text)
 {
-	char *out = arena_alloc(a, s.n + 1);
-	size_t n = 0;
-
-	for (size_t i = 0; i < s.n; i++) {
-		int high = s.at[i] == '%' && i + 2 < s.n ? hex_digit(s.at[i + 1]) : -1;
-		int low = high >= 0 ? hex_digit(s.at[i + 2]) : -1;
-
-		out[n] = s.at[i] == '+' ? ' ' : s.at[i];
-		if (low >= 0) {
-			out[n] = (char)(high * 16 + low);
-			i += 2;
-		}
-		n++;
-	}
-	return (struct span){ out, n };
+	(void)percent_decode(a, text, '+', &text);
+	return text;
 }
 
 static bool parameter_is_named(struct arena *a, struct span parameter, const char *name)
 {
-	return span_is(percent_decode(a, span_before(parameter, '=')), name);
+	return span_is(query_decode(a, span_before(parameter, '=')), name);
 }
 
 bool query_find(struct arena *a, struct span query, const char *name, struct span *ret)
 {
 	for (struct span rest = span_from(query, 1), p; span_next(&rest, '&', &p);)
 		if (parameter_is_named(a, p, name)) {
-			*ret = percent_decode(a, span_from(p, span_before(p, '=').n + 1));
+			*ret = query_decode(a, span_from(p, span_before(p, '=').n + 1));
 			return true;
 		}
 	return false;

@@ -1,10 +1,9 @@
 #include "gateway/core/http/location.h"
 
-#include <ctype.h>
-
 #include "gateway/core/http/segment.h"
 #include "gateway/core/mock.h"
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 #define WILDCARD "{*}"
@@ -13,7 +12,8 @@
 #define SLASHES "/\\"
 
 /* The characters that keep their spelling, besides letters, digits and "-._~%". */
-#define KEPT_IN_PATH "/!$&'()*+,;=@"
+#define KEPT_IN_QUERY PERCENT_UNRESERVED "%/"
+#define KEPT_IN_PATH KEPT_IN_QUERY "!$&'()*+,;=@"
 #define KEPT_IN_CALLERS_QUERY KEPT_IN_PATH ":?[]"
 
 enum {
@@ -124,23 +124,11 @@ static const char *wildcard_slash_remove(struct arena *a, const char *url)
 	return arena_printf(a, "%.*s%s", (int)(end - n - url), url, end - n + 1);
 }
 
-static void text_add_encoded(struct str *url, struct span text, const char *kept)
-{
-	for (size_t i = 0; i < text.n; i++) {
-		const unsigned char c = (unsigned char)text.at[i];
-
-		if (c != '\0' && (isalnum(c) || strchr("-._~%", c) || strchr(kept, c)))
-			str_addc(url, (char)c);
-		else
-			str_addf(url, "%%%02X", c);
-	}
-}
-
 /* A colon before the first slash would end a scheme, and "&" in a query would add a parameter. */
 static const char *characters_kept_after(const char *url)
 {
 	if (strpbrk(url, "?#"))
-		return "/";
+		return KEPT_IN_QUERY;
 	return strchr(url, '/') ? KEPT_IN_PATH ":" : KEPT_IN_PATH;
 }
 
@@ -158,7 +146,7 @@ static char *parameters_fill(
 		p = location_next_placeholder(rest)) {
 		str_addn(&url, rest, (size_t)(p.at - rest));
 		if (location_placeholder_is_known(template, p))
-			text_add_encoded(&url, value_find(a, route, template, p),
+			percent_encode(&url, value_find(a, route, template, p),
 				characters_kept_after(url.ptr));
 		else
 			str_addn(&url, p.at, p.n);
@@ -180,7 +168,7 @@ static const char *query_append(struct arena *a, const char *path, struct span q
 		return path;
 	str_init(&url, a, MAX_URL_BYTES);
 	str_addn(&url, path, n);
-	text_add_encoded(&url, query, KEPT_IN_CALLERS_QUERY);
+	percent_encode(&url, query, KEPT_IN_CALLERS_QUERY);
 	str_add(&url, path + n);
 	return url.ptr;
 }

@@ -2,7 +2,7 @@
 #include "gateway/core/http/pair.h"
 
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 /* ---- escapes ---- */
@@ -21,38 +21,6 @@ static struct span latin1_convert(struct arena *a, struct span text)
 		out[n++] = (char)(c >= 0x80 ? 0x80 | (c & 0x3f) : c);
 	}
 	return (struct span){ out, n };
-}
-
-/* Decodes %XX, and turns the character `blank` into a space: pass '+' for a form, and ' ' to
- * replace nothing. Returns false if a "%" is invalid, but copies it and still sets *ret. */
-static bool percent_decode(struct arena *a, struct span text, char blank, struct span *ret)
-{
-	bool ok = true;
-	size_t n = 0;
-	char *out;
-
-	while (n < text.n && text.at[n] != '%' && text.at[n] != blank)
-		n++;
-	*ret = text;
-	if (n == text.n)
-		return true;
-	out = memcpy(arena_alloc(a, text.n), text.at, n);
-	for (size_t i = n; i < text.n; i++) {
-		char c = text.at[i];
-
-		if (c == '%' && i + 2 < text.n && hex_digit(text.at[i + 1]) >= 0 &&
-			hex_digit(text.at[i + 2]) >= 0) {
-			c = (char)(hex_digit(text.at[i + 1]) * 16 + hex_digit(text.at[i + 2]));
-			i += 2;
-		} else if (c == '%') {
-			ok = false;
-		} else if (c == blank) {
-			c = ' ';
-		}
-		out[n++] = c;
-	}
-	*ret = (struct span){ out, n };
-	return ok;
 }
 
 bool text_unescape(struct arena *a, struct span text, enum escaping escaping, struct span *ret)

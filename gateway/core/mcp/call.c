@@ -5,8 +5,6 @@
  * continue, so that the client learns of several errors at once. */
 #include "gateway/core/mcp/call.h"
 
-#include <ctype.h>
-
 #include "gateway/core/auth/place.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/mcp/message.h"
@@ -14,6 +12,7 @@
 #include "gateway/core/validate/media.h"
 #include "gateway/schema/decimal.h"
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 
 enum {
 	MAX_BYTES = 4 * MCP_MAX_MESSAGE_BYTES, /* of each part of the request */
@@ -45,32 +44,14 @@ static void argument_refuse(struct encoder *e, const char *rule, const char *tex
 
 /* ---- text ---- */
 
-/* Appends the text, percent-encoding everything but letters, digits and the characters in
- * `kept`. */
-static void percent_add(struct str *s, struct span text, const char *kept)
-{
-	static const char hex[] = "0123456789ABCDEF";
-	size_t from = 0;
-
-	for (size_t i = 0; i < text.n; i++) {
-		const unsigned char c = (unsigned char)text.at[i];
-
-		if (isalnum(c) || (c != '\0' && strchr(kept, c)))
-			continue;
-		str_addn(s, text.at + from, i - from);
-		str_addn(s, (const char[]){ '%', hex[c >> 4], hex[c & 15] }, 3);
-		from = i + 1;
-	}
-	str_addn(s, text.at + from, text.n - from);
-}
-
 /* Appends text, percent-encoded unless the argument is a header or has the style `cookie`. */
 static void text_add(struct encoder *e, struct span text)
 {
 	if (e->argument->in == PARAMETER_IN_HEADER) {
 		str_add_span(e->out, text);
 	} else if (e->argument->style != STYLE_COOKIE) {
-		percent_add(e->out, text, e->keeps_slashes ? "-._~/" : "-._~");
+		percent_encode(e->out, text,
+			e->keeps_slashes ? PERCENT_UNRESERVED "/" : PERCENT_UNRESERVED);
 	} else {
 		if (text.n > 0 && (!span_is_printable(text) || memchr(text.at, ';', text.n) ||
 					  memchr(text.at, '"', text.n)))
@@ -196,7 +177,7 @@ static void pair_begin(struct encoder *e, struct span name)
 		e->separator = "; ";
 	else
 		e->separator = in == PARAMETER_IN_PATH ? ";" : "&";
-	percent_add(e->out, name, "-._~$");
+	percent_encode(e->out, name, PERCENT_UNRESERVED "$");
 	str_addc(e->out, '=');
 }
 
@@ -348,15 +329,15 @@ static void path_value_add(struct encoder *e, const struct value *v)
  * {name}. */
 static void path_add(struct encoder *e, const struct value *const *values)
 {
-	static const char kept[] = "-._~/:@!$&'()*+,=";
+	static const char kept[] = PERCENT_UNRESERVED "/:@!$&'()*+,=";
 	struct span rest = span_of(e->tool->template);
 
-	percent_add(e->out, span_of(e->api->base_path), kept);
+	percent_encode(e->out, span_of(e->api->base_path), kept);
 	while (rest.n > 0) {
 		const struct span literal = span_before(rest, '{');
 		const struct span name = span_before(span_from(rest, literal.n + 1), '}');
 
-		percent_add(e->out, literal, kept);
+		percent_encode(e->out, literal, kept);
 		/* Slashes remain unencoded only in the parameter that may span several segments. */
 		e->keeps_slashes =
 			e->tool->path->spanning ==
@@ -403,7 +384,7 @@ static void credentials_add(struct encoder *e, struct span query)
 		e->separator = "&";
 		str_add_url(e->out, name);
 		str_addc(e->out, '=');
-		percent_add(e->out, key, "-._~");
+		percent_encode(e->out, key, PERCENT_UNRESERVED);
 	}
 }
 

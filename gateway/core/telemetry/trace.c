@@ -5,7 +5,7 @@
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 
@@ -147,26 +147,6 @@ static char *trimmed(struct arena *a, const char *at, size_t n)
 	return arena_dupn(a, s.at, s.n);
 }
 
-/* In place: it only becomes shorter. */
-static const char *percent_decoded(char *text)
-{
-	char *to = text;
-
-	for (const char *from = text; *from; from++) {
-		int high = *from == '%' ? hex_digit(from[1]) : -1;
-		int low = high >= 0 ? hex_digit(from[2]) : -1;
-
-		if (low < 0) {
-			*to++ = *from;
-			continue;
-		}
-		*to++ = (char)(high << 4 | low);
-		from += 2;
-	}
-	*to = '\0';
-	return text;
-}
-
 static bool read_pairs(struct arena *a, const char *variable, const char *text,
 	struct trace_pair *at, size_t *n, struct err *err)
 {
@@ -180,8 +160,9 @@ static bool read_pairs(struct arena *a, const char *variable, const char *text,
 		if (equals && *n < TRACE_MAX_PAIRS)
 			at[(*n)++] = (struct trace_pair){
 				trimmed(a, text, (size_t)(equals - text)),
-				percent_decoded(trimmed(
-					a, equals + 1, length - (size_t)(equals + 1 - text))),
+				percent_decode_string(
+					a, trimmed(a, equals + 1,
+						   length - (size_t)(equals + 1 - text))),
 			};
 		else if (equals || length > 0)
 			return err_set(err, ERR_INVALID,

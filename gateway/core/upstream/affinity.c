@@ -11,6 +11,7 @@
 #include "gateway/core/limit/per.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 enum {
@@ -195,14 +196,8 @@ struct span affinity_set_cookie(
 	str_init(&s, a, MAX_COOKIE_BYTES);
 	str_addf(&s, "%s=%s; Path=", v->endpoint->affinity->name, value);
 	/* The base path is stored decoded, but clients compare the path as they send it. */
-	for (const char *at = *v->api->base_path ? v->api->base_path : "/"; *at; at++) {
-		const unsigned char c = (unsigned char)*at;
-
-		if (c > ' ' && c <= '~' && !strchr("\"#%;<>?`{}", c))
-			str_addc(&s, *at);
-		else
-			str_addf(&s, "%%%02X", c);
-	}
+	percent_encode(&s, span_of(*v->api->base_path ? v->api->base_path : "/"),
+		PERCENT_UNRESERVED "!$&'()*+,/:=@[\\]^|");
 	str_addf(&s, "; HttpOnly; SameSite=%s%s",
 		affinity_serves_other_sites(v, is_https) ? "None" : "Lax",
 		is_https ? "; Secure" : "");
