@@ -6,6 +6,7 @@
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "lib/base/clock.h"
+#include "lib/base/hash.h"
 
 enum {
 	MAX_KEY = 63 + 1 + 253
@@ -366,14 +367,9 @@ void graph_uid_copy(char uid[UID_SIZE], const struct json *object)
 		uid, UID_SIZE, "%.*s", UID_SIZE - 1, meta_uid(object) ? meta_uid(object) : "");
 }
 
-/* FNV-1a, 64 bits. */
 uint64_t graph_fingerprint(const char *text)
 {
-	uint64_t h = UINT64_C(14695981039346656037);
-
-	for (const char *c = text ? text : ""; *c; c++)
-		h = (h ^ (unsigned char)*c) * UINT64_C(1099511628211);
-	return h;
+	return fnv(FNV_START, text, text ? strlen(text) : 0);
 }
 
 int64_t graph_now_us(const struct index *ix)

@@ -3,6 +3,7 @@
 #include "gateway/shared/text.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -81,17 +82,13 @@ uint64_t tally_lost(const struct tally *t)
 
 static uint64_t mix(uint64_t h, const void *bytes, size_t n)
 {
-	const unsigned char *b = bytes;
-
-	/* FNV-1a; the length keeps "ab" + "c" apart from "a" + "bc". */
-	for (size_t i = 0; i < n; i++)
-		h = (h ^ b[i]) * UINT64_C(0x100000001b3);
-	return (h ^ n) * UINT64_C(0x100000001b3);
+	/* The length keeps "ab" + "c" apart from "a" + "bc". */
+	return fnv(fnv(h, bytes, n), &(uint16_t){ (uint16_t)n }, sizeof(uint16_t));
 }
 
 static uint64_t hash_of(const struct usage *u)
 {
-	uint64_t h = UINT64_C(0xcbf29ce484222325);
+	uint64_t h = FNV_START;
 	uint32_t kind = (uint32_t)u->status << 1 | u->sandbox;
 
 	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++)

@@ -1,4 +1,4 @@
-/* SHA-256 (FIPS 180-4, by OpenSSL) and base64 (RFC 4648). */
+/* Hash functions, such as SHA-256 (FIPS 180-4, by OpenSSL), and base64 (RFC 4648). */
 #ifndef LIB_BASE_HASH_H
 #define LIB_BASE_HASH_H
 
@@ -22,6 +22,17 @@ void hmac_sha256(const void *key, size_t key_n, const void *bytes, size_t n,
 /* SipHash-2-4 with 128 bits. OpenSSL's takes longer to set up than to hash a short text. */
 void siphash(
 	const unsigned char key[SIPHASH_KEY_BYTES], const void *bytes, size_t n, uint64_t ret[2]);
+
+#define FNV_START UINT64_C(0xcbf29ce484222325)
+
+/* FNV-1a, which is fast, but not for texts that an attacker chooses freely. h is FNV_START, or the
+ * hash of the bytes that come before these. */
+static inline uint64_t fnv(uint64_t h, const void *bytes, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		h = (h ^ ((const unsigned char *)bytes)[i]) * UINT64_C(0x100000001b3);
+	return h;
+}
 
 char *sha256_hex(struct arena *a, const void *bytes, size_t n); /* 64 lower-case digits */
 char *hex(struct arena *a, const void *bytes, size_t n);

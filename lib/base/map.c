@@ -3,6 +3,7 @@
 #include <stdint.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 
 struct map_slot {
 	struct span key;
@@ -12,10 +13,8 @@ struct map_slot {
 /* FNV-1a. Its low bits mix poorly, so the high ones are folded in. */
 static size_t key_hash(struct span key)
 {
-	uint64_t h = 0xcbf29ce484222325;
+	const uint64_t h = fnv(FNV_START, key.at, key.n);
 
-	for (size_t i = 0; i < key.n; i++)
-		h = (h ^ (unsigned char)key.at[i]) * 0x100000001b3;
 	return (size_t)(h ^ h >> 32);
 }
 

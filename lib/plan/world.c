@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -48,10 +49,8 @@ bool world_has_moved(const struct world *w, struct ref ref)
 /* FNV-1a, and then mixed (splitmix64), since parts are summed up. */
 uint64_t collection_part(const char *name, uint64_t version)
 {
-	uint64_t h = UINT64_C(14695981039346656037);
+	uint64_t h = fnv(FNV_START, name, strlen(name));
 
-	for (; *name; name++)
-		h = (h ^ (unsigned char)*name) * UINT64_C(1099511628211);
 	h += version * UINT64_C(0x9e3779b97f4a7c15);
 	h = (h ^ h >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
 	h = (h ^ h >> 27) * UINT64_C(0x94d049bb133111eb);
