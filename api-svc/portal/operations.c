@@ -45,10 +45,7 @@ struct json *operations_limit(
 /* Copies at most n bytes of the text, without splitting a UTF-8 character. */
 static const char *text_cut(struct arena *a, const char *text, size_t n)
 {
-	n = strnlen(text, n);
-	while (((unsigned char)text[n] & 0xc0) == 0x80) /* a continuation byte */
-		n--;
-	return arena_dupn(a, text, n);
+	return arena_dupn(a, text, utf8_prefix(text, strlen(text), n));
 }
 
 /* Returns the summary, or the first line of the description. */

@@ -212,10 +212,7 @@ static const char *plan_description(const struct inputs *in, const char *name)
 
 	if (!object_read(in, name, &limiting, &f) || !limiting.description)
 		return NULL;
-	n = strnlen(limiting.description, MAX_DESCRIPTION);
-	/* Step back over continuation bytes, so that no UTF-8 character is split. */
-	while (n > 0 && ((unsigned char)limiting.description[n] & 0xc0) == 0x80)
-		n--;
+	n = utf8_prefix(limiting.description, strlen(limiting.description), MAX_DESCRIPTION);
 	return arena_dupn(in->arena, limiting.description, n);
 }
 

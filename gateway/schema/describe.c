@@ -16,16 +16,6 @@ enum {
 	STEPS_PER_VIOLATION = 1000, /* bounds the memory that repeated violations take */
 };
 
-/* Returns the length of the longest prefix of at most max bytes that splits no character. */
-static size_t utf8_prefix(const char *text, size_t n, size_t max)
-{
-	if (n <= max)
-		return n;
-	while (max > 0 && ((unsigned char)text[max] & 0xc0) == 0x80)
-		max--;
-	return max;
-}
-
 /* Appends a member's name to a JSON pointer (RFC 6901). Truncates a long name, and replaces control
  * characters. */
 static void token_add(struct str *s, const struct value *name)

@@ -207,6 +207,15 @@ bool utf8_ok(const char *text, size_t n)
 	return true;
 }
 
+size_t utf8_prefix(const char *text, size_t n, size_t max)
+{
+	if (n <= max)
+		return n;
+	while (max > 0 && ((unsigned char)text[max] & 0xc0) == 0x80)
+		max--;
+	return max;
+}
+
 /* Bytes of a character whose end is missing; 0: it is something else. */
 static size_t cut_character(const unsigned char *s)
 {

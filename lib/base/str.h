@@ -56,6 +56,9 @@ bool str_empty(const char *text); /* NULL or "" */
 size_t utf8_sequence(const unsigned char *s, size_t n);
 bool utf8_ok(const char *text, size_t n);
 
+/* Returns the length of the longest prefix of at most max bytes that splits no character. */
+size_t utf8_prefix(const char *text, size_t n, size_t max);
+
 /* Text as UTF-8, itself if it is that already. A character of which only the beginning is there is
  * left out: "%.32s" cuts between bytes. Other bytes that are none become U+FFFD. lib/json applies
  * it to every string, so that messages may be cut anywhere. */

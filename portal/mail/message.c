@@ -71,9 +71,7 @@ static void subject_add(struct str *s, const char *text)
 		return;
 	}
 	for (size_t n; *text; text += n) {
-		n = strnlen(text, WORD_BYTES);
-		while (((unsigned char)text[n] & 0xc0) == 0x80)
-			n--;
+		n = utf8_prefix(text, strlen(text), WORD_BYTES);
 		str_addf(s, " =?UTF-8?B?%s?=\r\n", base64_encode(s->arena, text, n));
 	}
 }

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "lib/base/str.h"
+
 enum {
 	MAGIC = 0x75736739, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
@@ -66,15 +68,9 @@ size_t usage_begin(char to[USAGE_MAX_DATAGRAM])
 	return sizeof(h);
 }
 
-/* Not in the middle of a character of UTF-8. */
 static uint16_t bounded(struct span s)
 {
-	size_t n = s.n;
-
-	if (n > USAGE_MAX_TEXT)
-		for (n = USAGE_MAX_TEXT; n > 0 && ((unsigned char)s.at[n] & 0xc0) == 0x80;)
-			n--;
-	return (uint16_t)n;
+	return (uint16_t)utf8_prefix(s.at, s.n, USAGE_MAX_TEXT);
 }
 
 size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
