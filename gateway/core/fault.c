@@ -3,6 +3,7 @@
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 /* Sorted by code. The spelling mistakes are the original's. */
 const struct fault faults[] = {
@@ -77,31 +78,16 @@ const struct fault *fault_find(int code)
 	return NULL;
 }
 
-static void add_escaped(struct str *s, const char *text)
-{
-	for (; *text; text++) {
-		unsigned char c = (unsigned char)*text;
-
-		if (c < 0x20) {
-			str_addf(s, "\\u%04x", c);
-			continue;
-		}
-		if (c == '"' || c == '\\')
-			str_addc(s, '\\');
-		str_addc(s, *text);
-	}
-}
-
 struct span fault_json(struct arena *a, int code, const char *message, const char *description)
 {
 	struct str s;
 
 	str_init(&s, a, (size_t)64 * 1024);
-	str_addf(&s, "{\"fault\":{\"code\":%d, \"message\":\"", code);
-	add_escaped(&s, message);
-	str_add(&s, "\", \"description\":\"");
-	add_escaped(&s, description);
-	str_add(&s, "\"}}");
+	str_addf(&s, "{\"fault\":{\"code\":%d, \"message\":", code);
+	json_add_quoted(&s, span_of(message));
+	str_add(&s, ", \"description\":");
+	json_add_quoted(&s, span_of(description));
+	str_add(&s, "}}");
 	return (struct span){ s.ptr, s.len };
 }
 

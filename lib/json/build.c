@@ -162,6 +162,14 @@ struct json *json_prune(struct json *v)
 	return v;
 }
 
+static void string_add(struct str *s, const char *text)
+{
+	if (text)
+		json_add_quoted(s, span_of(text));
+	else
+		str_add(s, "null");
+}
+
 struct json *json_format(struct arena *a, const char *template, ...)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -179,7 +187,7 @@ struct json *json_format(struct arena *a, const char *template, ...)
 		}
 		switch (*++p) {
 		case 's':
-			json_add_quoted(&s, va_arg(ap, const char *));
+			string_add(&s, va_arg(ap, const char *));
 			break;
 		case 'd':
 			str_addf(&s, "%d", va_arg(ap, int));

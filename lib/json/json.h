@@ -15,10 +15,12 @@
 #include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/span.h"
 
 struct arena;
 struct err;
 struct json;
+struct str;
 struct vec;
 
 enum {
@@ -113,6 +115,9 @@ struct json *json_format(struct arena *a, const char *template, ...);
 struct json *json_prune(struct json *v);
 
 /* ---- writing ---- */
+
+/* Appends the text as a JSON string, after utf8_repair. */
+void json_add_quoted(struct str *s, struct span text);
 
 char *json_text(struct arena *a, const struct json *v); /* compact, order kept */
 char *json_pretty(struct arena *a, const struct json *v);

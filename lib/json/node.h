@@ -35,7 +35,4 @@ void json_use(struct arena *a);
 /* Members of an object in the order of their keys. */
 const cJSON **json_sorted(struct arena *a, const cJSON *object, size_t *ret_n);
 
-/* Appends text as a JSON string, null for NULL. */
-void json_add_quoted(struct str *s, const char *text);
-
 #endif

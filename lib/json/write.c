@@ -30,42 +30,55 @@ char *json_pretty(struct arena *a, const struct json *v)
 	return text;
 }
 
-/* Without printf: a text may consist of such characters, and a hook's time is short. */
-static void escape_add(struct str *s, unsigned char c)
+enum {
+	BLOCK_BYTES = 512,
+	LONGEST_ESCAPE = 6,
+};
+
+/* Writes a control character without printf, because a text may consist of them, and a hook's time
+ * is short. Returns the length. */
+static size_t control_write(char *out, unsigned char c)
 {
 	static const char letters[] = "btn\0fr";
 	static const char hex[] = "0123456789abcdef";
 
-	str_addc(s, '\\');
-	if (c == '"' || c == '\\')
-		str_addc(s, (char)c);
-	else if (c >= '\b' && c <= '\r' && letters[c - '\b'])
-		str_addc(s, letters[c - '\b']);
-	else
-		str_addn(s, (const char[]){ 'u', '0', '0', hex[c >> 4], hex[c & 15] }, 5);
+	if (c >= '\b' && c <= '\r' && letters[c - '\b']) {
+		memcpy(out, (const char[]){ '\\', letters[c - '\b'] }, 2);
+		return 2;
+	}
+	memcpy(out, (const char[]){ '\\', 'u', '0', '0', hex[c >> 4], hex[c & 15] },
+		LONGEST_ESCAPE);
+	return LONGEST_ESCAPE;
 }
 
-/* As cJSON prints strings, without its buffers. */
-void json_add_quoted(struct str *s, const char *text)
+/* The escapes are those of cJSON. They go into a local buffer, because calling str_addn for each
+ * run between two escapes would cost more than the extra copy. */
+void json_add_quoted(struct str *s, struct span text)
 {
-	if (!text) {
-		str_add(s, "null");
-		return;
-	}
-	text = utf8_repair(s->arena, text);
-	str_addc(s, '"');
-	for (const char *from = text;; text++) {
-		unsigned char c = (unsigned char)*text;
+	char block[BLOCK_BYTES];
+	size_t n = 0;
 
-		if (c >= 0x20 && c != '"' && c != '\\')
-			continue;
-		str_addn(s, from, (size_t)(text - from));
-		if (c == '\0')
-			break;
-		from = text + 1;
-		escape_add(s, c);
+	if (!utf8_ok(text.at, text.n))
+		text = span_of(utf8_repair(s->arena, arena_dupn(s->arena, text.at, text.n)));
+	block[n++] = '"';
+	for (size_t i = 0; i < text.n; i++) {
+		const unsigned char c = (unsigned char)text.at[i];
+
+		if (c < ' ') {
+			n += control_write(block + n, c);
+		} else {
+			/* Always write a backslash, but keep it only if the character needs it. */
+			block[n] = '\\';
+			n += c == '"' || c == '\\';
+			block[n++] = (char)c;
+		}
+		if (n >= BLOCK_BYTES - LONGEST_ESCAPE) {
+			str_addn(s, block, n);
+			n = 0;
+		}
 	}
-	str_addc(s, '"');
+	block[n++] = '"';
+	str_addn(s, block, n);
 }
 
 /* 15 digits if they are the same number again, else 17. cJSON is content with nearly the same one,
@@ -104,13 +117,13 @@ static void add_canonical(struct arena *a, struct str *s, const cJSON *v)
 		for (size_t i = 0; i < n; i++) {
 			if (i > 0)
 				str_addc(s, ',');
-			json_add_quoted(s, members[i]->string);
+			json_add_quoted(s, span_of(members[i]->string));
 			str_addc(s, ':');
 			add_canonical(a, s, members[i]);
 		}
 		str_addc(s, '}');
 	} else if (cJSON_IsString(v)) {
-		json_add_quoted(s, v->valuestring);
+		json_add_quoted(s, span_of(v->valuestring));
 	} else if (cJSON_IsNumber(v)) {
 		add_number(s, v);
 	} else {

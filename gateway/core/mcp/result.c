@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/json/json.h"
 
 #define CACHE_TTL_MS "60000" /* short, because a rollout may change the list of tools */
 
@@ -34,9 +35,9 @@ static void envelope_begin(struct str *s, struct arena *a, const struct mcp_exch
 static void server_info_add(struct str *s, const struct contract_api *api)
 {
 	str_add(s, "{\"name\":");
-	str_add_quoted(s, span_of(api->title));
+	json_add_quoted(s, span_of(api->title));
 	str_add(s, ",\"version\":");
-	str_add_quoted(s, span_of(api->version));
+	json_add_quoted(s, span_of(api->version));
 	str_addc(s, '}');
 }
 
@@ -78,7 +79,7 @@ static void capabilities_add(struct str *s, const struct mcp_exchange *x)
 {
 	if (x->message.is_legacy) {
 		str_add(s, "\"protocolVersion\":");
-		str_add_quoted(s, x->message.version);
+		json_add_quoted(s, x->message.version);
 		str_add(s, ",\"serverInfo\":");
 		server_info_add(s, x->api);
 	} else {
@@ -87,7 +88,7 @@ static void capabilities_add(struct str *s, const struct mcp_exchange *x)
 	str_add(s, ",\"capabilities\":{\"tools\":{}}");
 	if (x->api->mcp->instructions) {
 		str_add(s, ",\"instructions\":");
-		str_add_quoted(s, span_of(x->api->mcp->instructions));
+		json_add_quoted(s, span_of(x->api->mcp->instructions));
 	}
 }
 
@@ -139,12 +140,12 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 		e = (struct mcp_error){ refusals[o->refusal].code, refusal_text(o->refusal) };
 	envelope_begin(&s, a, x, 0);
 	str_addf(&s, "\"error\":{\"code\":%d,\"message\":", e.code);
-	str_add_quoted(&s, span_of(e.text));
+	json_add_quoted(&s, span_of(e.text));
 	if (e.code == MCP_UNSUPPORTED_VERSION) {
 		str_add(&s, ",\"data\":{");
 		versions_add(&s, "supported");
 		str_add(&s, ",\"requested\":");
-		str_add_quoted(&s, x->message.version);
+		json_add_quoted(&s, x->message.version);
 		str_addc(&s, '}');
 	}
 	str_add(&s, "}}");
@@ -269,7 +270,7 @@ static void failure_add(struct str *s, const struct mcp_exchange *x, const struc
 	else
 		body_describe(&text, x, o);
 	str_add(s, "\"isError\":true,\"content\":[{\"type\":\"text\",\"text\":");
-	str_add_quoted(s, span_of(utf8_repair(s->arena, text.ptr)));
+	json_add_quoted(s, (struct span){ text.ptr, text.len });
 	str_add(s, "}]");
 }
 
@@ -284,7 +285,7 @@ static bool media_add(struct str *s, const struct mcp_outcome *o)
 	if ((!is_image && !span_starts_nocase(type, "audio/")) || !span_is_printable(type))
 		return false;
 	str_addf(s, "\"content\":[{\"type\":\"%s\",\"mimeType\":", is_image ? "image" : "audio");
-	str_add_quoted(s, type);
+	json_add_quoted(s, type);
 	str_addf(s, ",\"data\":\"%s\"}]", base64_encode(s->arena, o->body.at, o->body.n));
 	return true;
 }
@@ -292,7 +293,7 @@ static bool media_add(struct str *s, const struct mcp_outcome *o)
 static void text_add(struct str *s, struct span text)
 {
 	str_add(s, "\"content\":[{\"type\":\"text\",\"text\":");
-	str_add_quoted(s, text);
+	json_add_quoted(s, text);
 	str_add(s, "}]");
 }
 

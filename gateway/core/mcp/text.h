@@ -10,7 +10,6 @@ static inline void str_add_span(struct str *s, struct span text)
 	str_addn(s, text.at, text.n);
 }
 
-void str_add_quoted(struct str *s, struct span utf8);
 void str_add_value(struct str *s, const struct value *v);
 
 #endif

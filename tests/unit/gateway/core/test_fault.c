@@ -120,9 +120,8 @@ static void texts_are_escaped(void **state)
 	struct err err = { .msg = "" };
 
 	(void)state;
-	assert_string_equal(s.at,
-		"{\"fault\":{\"code\":1, \"message\":\"a\\\"b\\\\c\\u000a\\u0001\", "
-		"\"description\":\"\xc3\xa9\"}}");
+	assert_string_equal(s.at, "{\"fault\":{\"code\":1, \"message\":\"a\\\"b\\\\c\\n\\u0001\", "
+				  "\"description\":\"\xc3\xa9\"}}");
 	assert_non_null(json_parse(a, s.at, s.n, &err));
 }
 

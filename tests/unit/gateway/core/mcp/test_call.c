@@ -1,4 +1,5 @@
 #include "gateway/core/mcp/text.h"
+#include "lib/json/json.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/unit/gateway/core/mcp/shop.h"
@@ -108,7 +109,7 @@ static void a_text_of_any_length_survives_its_quotes(void **state)
 		struct str s;
 
 		str_init(&s, *state, 8 * sizeof(text));
-		str_add_quoted(&s, (struct span){ text, n });
+		json_add_quoted(&s, (struct span){ text, n });
 		assert_true(value_parse(*state, (struct span){ s.ptr, s.len }, &v, &err));
 		assert_int_equal(v.n, n);
 		assert_memory_equal(v.text, text, n);
