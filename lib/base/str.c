@@ -229,7 +229,7 @@ static size_t cut_character(const unsigned char *s)
 	return n < whole ? n : 0;
 }
 
-const char *utf8_repair(struct arena *a, const char *text)
+static const char *repair(struct arena *a, const char *text, bool drops_cut_characters)
 {
 	static const char replacement[] = "\xef\xbf\xbd";
 	size_t n = strlen(text), k;
@@ -244,10 +244,20 @@ const char *utf8_repair(struct arena *a, const char *text)
 		k = utf8_sequence(at, n - i);
 		if (k > 0) {
 			str_addn(&s, at, k);
-		} else if ((k = cut_character(at)) == 0) {
+		} else if (!drops_cut_characters || (k = cut_character(at)) == 0) {
 			str_add(&s, replacement);
 			k = 1;
 		}
 	}
 	return s.ptr;
+}
+
+const char *utf8_repair(struct arena *a, const char *text)
+{
+	return repair(a, text, true);
+}
+
+const char *utf8_replace_invalid(struct arena *a, const char *text)
+{
+	return repair(a, text, false);
 }

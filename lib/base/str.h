@@ -64,4 +64,8 @@ size_t utf8_prefix(const char *text, size_t n, size_t max);
  * it to every string, so that messages may be cut anywhere. */
 const char *utf8_repair(struct arena *a, const char *text);
 
+/* The same for a text that is judged: nothing is left out, and every invalid byte becomes U+FFFD.
+ */
+const char *utf8_replace_invalid(struct arena *a, const char *text);
+
 #endif

@@ -7,28 +7,12 @@
 
 /* ---- escapes ---- */
 
-/* Converts Latin-1 to UTF-8, in which each byte above 127 becomes two bytes. */
-static struct span latin1_convert(struct arena *a, struct span text)
-{
-	char *out = arena_alloc(a, 2 * text.n);
-	size_t n = 0;
-
-	for (size_t i = 0; i < text.n; i++) {
-		const unsigned char c = (unsigned char)text.at[i];
-
-		if (c >= 0x80)
-			out[n++] = (char)(0xc0 | c >> 6);
-		out[n++] = (char)(c >= 0x80 ? 0x80 | (c & 0x3f) : c);
-	}
-	return (struct span){ out, n };
-}
-
 bool text_unescape(struct arena *a, struct span text, enum escaping escaping, struct span *ret)
 {
 	if (escaping == ESCAPING_NONE || escaping == ESCAPING_HEADER) {
 		*ret = escaping == ESCAPING_HEADER ? span_trim(text) : text;
 		if (escaping == ESCAPING_HEADER && !utf8_ok(ret->at, ret->n))
-			*ret = latin1_convert(a, *ret);
+			*ret = span_of(utf8_replace_invalid(a, arena_dupn(a, ret->at, ret->n)));
 		return true;
 	}
 	return percent_decode(a, text, escaping == ESCAPING_FORM ? '+' : ' ', ret) ||

@@ -16,7 +16,7 @@ enum {
 
 enum escaping {
 	ESCAPING_NONE,
-	ESCAPING_HEADER, /* the value is trimmed, and read as Latin-1 unless it is UTF-8 */
+	ESCAPING_HEADER, /* the value is trimmed, and bytes that are not UTF-8 become U+FFFD */
 	ESCAPING_PATH,	 /* %XX */
 	ESCAPING_FORM,	 /* also "+" for a blank */
 	ESCAPING_COOKIE, /* %XX, and any other "%" stands for itself */
