@@ -47,10 +47,7 @@ static bool documents_replace(
 		return false;
 	vec_foreach (const struct document *, d, &documents) {
 		json_set_str(a, files, names.at[d_i], d->path);
-		json_set(a, maps, names.at[d_i],
-			json_format(a, "{%s:%j}", d->is_binary ? "binaryData" : "data",
-				d->entries ? d->entries
-					   : json_format(a, "{%s:%s}", d->key, d->text)));
+		json_set(a, maps, names.at[d_i], document_content(a, d, d->key));
 	}
 	v->config_maps = maps;
 	return true;

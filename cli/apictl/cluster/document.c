@@ -84,46 +84,6 @@ static const char *entry_key(struct arena *a, const char *path)
 	return key;
 }
 
-static uint32_t utf16_unit(const unsigned char *at, bool is_big_endian)
-{
-	return (uint32_t)at[!is_big_endian] << 8 | at[is_big_endian];
-}
-
-static void utf8_add(struct str *s, uint32_t c)
-{
-	static const unsigned char first[] = { 0x00, 0xc0, 0xe0, 0xf0 };
-	int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
-
-	str_addc(s, (char)(first[more] | c >> 6 * more));
-	while (more-- > 0)
-		str_addc(s, (char)(0x80 | (c >> 6 * more & 0x3f)));
-}
-
-/* libyaml reads UTF-16 with a byte-order mark, but a ConfigMap's data is UTF-8. A surrogate without
- * its partner becomes invalid UTF-8, which path_check_text refuses. */
-static void utf16_convert(struct arena *a, struct document *d)
-{
-	const unsigned char *bytes = (const unsigned char *)d->text;
-	const bool is_big_endian = d->n > 0 && bytes[0] == 0xfe;
-	struct str s;
-
-	if (d->n < 2 || d->n % 2 != 0 || utf16_unit(bytes, is_big_endian) != 0xfeff)
-		return;
-	str_init(&s, a, 2 * d->n);
-	for (size_t i = 2; i < d->n; i += 2) {
-		uint32_t c = utf16_unit(bytes + i, is_big_endian);
-		const uint32_t next = i + 2 < d->n ? utf16_unit(bytes + i + 2, is_big_endian) : 0;
-
-		if ((c & 0xfc00) == 0xd800 && (next & 0xfc00) == 0xdc00) {
-			c = 0x10000 + ((c & 0x3ff) << 10 | (next & 0x3ff));
-			i += 2;
-		}
-		utf8_add(&s, c);
-	}
-	d->text = s.ptr;
-	d->n = s.len;
-}
-
 static bool is_openapi(struct arena *a, const struct document *d, struct err *err)
 {
 	const struct json *root = yaml_parse(a, d->text, d->n, NULL, err);
@@ -165,7 +125,7 @@ static bool entries_make(struct arena *a, struct document *d, struct err *err)
 		size += strlen(part->name) + part->n;
 		d->is_binary |= !utf8_ok(part->text, part->n);
 	}
-	d->is_binary |= size > DOCUMENT_MAX;
+	d->is_binary |= d->packed || size > DOCUMENT_MAX;
 	size = entry_add(a, entries, &root, d->is_binary);
 	vec_foreach (const struct toolkit_document *, part, &d->whole->parts) {
 		if (json_get(entries, part->name))
@@ -223,10 +183,8 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 		return false;
 	if (!gzip_unpack(a, &d.text, &d.n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
 		return err_wrap(err, "%s", d.path);
-	utf16_convert(a, &d);
-	if (!path_check_text(d.path, d.text, d.n, err))
-		return false;
-	if (d.n > DOCUMENT_MAX)
+	/* A ConfigMap's `data` must be UTF-8. Other encodings are left to libyaml. */
+	if (d.n > DOCUMENT_MAX || !utf8_ok(d.text, d.n))
 		d.packed = gzip_pack(a, d.text, d.n, &d.packed_n);
 	if (d.packed_n > DOCUMENT_MAX)
 		return err_set(err, ERR_INVALID,
@@ -242,6 +200,16 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 		return false;
 	*ret = d;
 	return true;
+}
+
+struct json *document_content(struct arena *a, const struct document *d, const char *key)
+{
+	if (d->entries)
+		return json_format(a, "{%s:%j}", d->is_binary ? "binaryData" : "data", d->entries);
+	if (d->packed)
+		return json_format(
+			a, "{'binaryData':{%s:%s}}", key, base64_encode(a, d->packed, d->packed_n));
+	return json_format(a, "{'data':{%s:%s}}", key, d->text);
 }
 
 bool document_read_all(struct arena *a, const struct vec *paths, struct vec *ret, struct err *err)

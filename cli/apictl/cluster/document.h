@@ -23,7 +23,7 @@ struct document {
 	const char *key;  /* file name, as the key of a ConfigMap's entry */
 	const char *text;
 	size_t n;
-	const char *packed; /* gzip, if the text is too large for a ConfigMap; else NULL */
+	const char *packed; /* gzip, if the text is large or not UTF-8; else NULL */
 	size_t packed_n;
 	const struct toolkit_document *whole; /* with the files that it refers to */
 
@@ -32,12 +32,15 @@ struct document {
 	bool is_binary;
 };
 
-/* A file, a URL, a folder with one document, or the folder of an API Manager project. UTF-16 with a
- * byte-order mark becomes UTF-8. Refused, with what to do about it: missing, empty or too large
- * files, other encodings, what is not YAML or JSON, what is not an OpenAPI document, projects with
- * interceptors. */
+/* Reads a file, a URL, a folder with one document, or the folder of an API Manager project. It
+ * refuses missing, empty or too large files, what libyaml cannot read, what is not an OpenAPI
+ * document, and projects with interceptors, and says what to do about each. */
 bool document_read(
 	struct arena *a, const char *path, struct document *ret, struct err *err) MUST_CHECK;
+
+/* Returns an object with the `data` or `binaryData` of the document's ConfigMap. A document of one
+ * file gets this key. */
+struct json *document_content(struct arena *a, const struct document *d, const char *key);
 
 /* Reads all of `paths` (const char *), and adds them to ret (struct document *). */
 bool document_read_all(

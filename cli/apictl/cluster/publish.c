@@ -6,7 +6,6 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/json/merge.h"
@@ -171,14 +170,13 @@ static bool patch(struct cli *cli, struct json *body, const struct json *live, s
 static struct json *configmap_body(
 	struct cli *cli, const char *name, const char *key, const struct document *d)
 {
-	if (d->entries)
-		return json_format(cli->arena,
-			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},%s:%j}",
-			name, cli->ns, d->is_binary ? "binaryData" : "data", d->entries);
-	return json_format(cli->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},%s:{%s:%s}}",
-		name, cli->ns, d->packed ? "binaryData" : "data", key,
-		d->packed ? base64_encode(cli->arena, d->packed, d->packed_n) : d->text);
+	struct json *body = json_format(cli->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s}}",
+		name, cli->ns);
+	const struct json *content = json_first(document_content(cli->arena, d, key));
+
+	json_set(cli->arena, body, json_key(content), json_dup(cli->arena, content));
+	return body;
 }
 
 /* Marked as created by apictl, so that it is deleted with the API. */

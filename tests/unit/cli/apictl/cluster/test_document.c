@@ -114,7 +114,7 @@ static const char *utf16_file(struct arena *a, const char16_t *text, bool is_big
 	return file(a, "utf16.yaml", bytes, n);
 }
 
-static void a_document_in_utf16_becomes_utf8(void **state)
+static void a_document_in_utf16_is_stored_as_binary_data(void **state)
 {
 	static const char16_t text[] = u"\ufeff" GOOD "# \u00e9 \u20ac \U0001f600";
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -122,8 +122,8 @@ static void a_document_in_utf16_becomes_utf8(void **state)
 	(void)state;
 	for (int is_big_endian = 0; is_big_endian < 2; is_big_endian++) {
 		assert_true(document_read(a, utf16_file(a, text, is_big_endian), &doc, &err));
-		assert_string_equal(doc.text, GOOD "# \xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80");
-		assert_int_equal(doc.n, strlen(doc.text));
+		assert_non_null(json_get(document_content(a, &doc, "k"), "binaryData"));
+		assert_int_equal(doc.n, sizeof(text) - sizeof(*text));
 	}
 }
 
@@ -135,10 +135,10 @@ static void a_document_in_another_encoding_is_refused(void **state)
 
 	(void)state;
 	refuses(a, "openapi: 3.0.0\ninfo: {title: caf\xe9}\npaths: {/x: {}}\n", "UTF-8");
-	refuses(a, "\xff\xfeodd", "UTF-8");
+	refuses(a, "\xff\xfeodd", "UTF-16");
 	for (size_t i = 0; i < ARRAY_LEN(broken); i++) {
 		assert_false(document_read(a, utf16_file(a, broken[i], false), &doc, &err));
-		assert_non_null(strstr(err.msg, "utf16.yaml: is not UTF-8 text"));
+		assert_non_null(strstr(err.msg, "utf16.yaml: "));
 	}
 }
 
@@ -236,7 +236,7 @@ int main(void)
 		cmocka_unit_test(json_and_swagger_2_are_documents_too),
 		cmocka_unit_test(a_file_name_becomes_a_key_that_a_configmap_takes),
 		cmocka_unit_test(what_is_no_openapi_document_is_refused),
-		cmocka_unit_test(a_document_in_utf16_becomes_utf8),
+		cmocka_unit_test(a_document_in_utf16_is_stored_as_binary_data),
 		cmocka_unit_test(a_document_in_another_encoding_is_refused),
 		cmocka_unit_test(a_file_that_no_configmap_can_hold_is_refused),
 		cmocka_unit_test(a_missing_file_is_named),
