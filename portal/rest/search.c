@@ -1,6 +1,6 @@
 #include "portal/rest/search.h"
 
-#include <ctype.h>
+#include <fnmatch.h>
 #include <string.h>
 #include <strings.h>
 
@@ -52,6 +52,19 @@ static const char *read_value(struct arena *a, const char **p)
 	return arena_dupn(a, from, n);
 }
 
+/* Only "*" is special in a search, so the other special characters of fnmatch are escaped. */
+static const char *pattern_of(struct arena *a, const char *text)
+{
+	char *pattern = arena_alloc(a, 2 * strlen(text) + 1);
+
+	for (char *at = pattern; *text; text++) {
+		if (strchr("?[\\", *text))
+			*at++ = '\\';
+		*at++ = *text;
+	}
+	return pattern;
+}
+
 /* Parses a query such as `name:Online Store version:v1`. Words that belong to no key are searched
  * for anywhere in the name, unless the query has "name:". */
 static struct terms parse(struct arena *a, const char *p)
@@ -68,7 +81,7 @@ static struct terms parse(struct arena *a, const char *p)
 		if (k < KEYS)
 			p += strlen(keys[k]);
 		quoted = *p == '"';
-		text = read_value(a, &p);
+		text = pattern_of(a, read_value(a, &p));
 		if (k < KEYS) {
 			terms.of[k] = text;
 			unfinished_value = quoted ? NULL : &terms.of[k];
@@ -84,35 +97,6 @@ static struct terms parse(struct arena *a, const char *p)
 }
 
 /* ---- matching ---- */
-
-static bool same_letter(char x, char y)
-{
-	return tolower((unsigned char)x) == tolower((unsigned char)y);
-}
-
-/* Matches a case-insensitive glob pattern, by backtracking to the last "*". */
-static bool glob_matches(const char *pattern, const char *text)
-{
-	const char *star = NULL; /* the rest of the pattern after the last "*" */
-	const char *from = NULL; /* the rest of the text after what that "*" matches */
-
-	while (*text)
-		if (*pattern == '*') {
-			star = ++pattern;
-			from = text;
-		} else if (*pattern && same_letter(*pattern, *text)) {
-			pattern++;
-			text++;
-		} else if (star) {
-			/* Let the "*" match one more character, and try again. */
-			pattern = star;
-			text = ++from;
-		} else {
-			return false;
-		}
-	/* The text has ended, so only stars may be left in the pattern. */
-	return pattern[strspn(pattern, "*")] == '\0';
-}
 
 static const char *without_separators(struct arena *a, const char *text)
 {
@@ -139,7 +123,7 @@ static const char *without_tenant(struct arena *a, const char *user)
  * option. */
 static bool term_matches(const struct terms *q, enum key k, const char *text)
 {
-	return str_empty(q->of[k]) || glob_matches(q->of[k], text);
+	return str_empty(q->of[k]) || fnmatch(q->of[k], text, FNM_CASEFOLD) == 0;
 }
 
 static bool tags_match(const struct terms *q, const struct vec *tags)

@@ -63,6 +63,9 @@ static void word_is_part_of_the_name_and_star_any_text(void **state)
 	finds("name:pizza*", "23");
 	finds("name:*o*r* version:v*", "01");
 	finds("name:*x*", "");
+	finds("name:Pizz?", "");
+	finds("name:[P]izza", "");
+	finds("name:\\Pizza", "");
 }
 
 static void punctuation_is_ignored_when_nothing_else_matches(void **state)
