@@ -5,6 +5,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "portal/core/email.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
@@ -50,14 +51,13 @@ static const char *entries_check(struct arena *a, const struct mail_settings *s,
 static const char *server_with_domain(const struct txn *t, const char *server)
 {
 	const char *path = strchrnul(strstr(server, "//") + 2, '/');
-	const char *host = strstr(t->portal->url, "//");
-	const size_t n = host ? strcspn(host += 2, ":/[") : 0;
+	struct url url;
 
-	if (n == 0 || strlen(path) > 1)
+	if (!url_parse(t->arena, t->portal->url, &url) || *url.host == '[' || strlen(path) > 1)
 		return server;
 	return arena_printf(t->arena,
-		strspn(host, "0123456789.") == n ? "%.*s/%%5B%.*s%%5D" : "%.*s/%.*s",
-		(int)(path - server), server, (int)n, host);
+		url.host[strspn(url.host, "0123456789.")] ? "%.*s/%s" : "%.*s/%%5B%s%%5D",
+		(int)(path - server), server, url.host);
 }
 
 static bool credentials_get(struct txn *t, const char *name, struct mail_settings *s)

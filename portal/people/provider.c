@@ -6,6 +6,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 #include "portal/core/portal.h"
 #include "portal/people/settings.h"
@@ -263,17 +264,13 @@ enum role provider_role(const struct provider *p, const struct vec *groups)
 
 const char *provider_own_url(const struct txn *t, const struct provider *p)
 {
-	const char *known = t->portal->url;
 	const char *host = web_header(t->request, "host");
-	const char *known_host = strstr(known, "://");
+	struct url known;
 
-	if (!known_host || !host)
+	if (!host || !url_parse(t->arena, t->portal->url, &known))
 		return NULL;
-	known_host += strlen("://");
 	/* Accept only the host of the portal's URL, and those in the setting `hosts`. */
-	if (!str_eq(host, arena_dupn(t->arena, known_host, strcspn(known_host, "/"))) &&
-		!list_has(p->hosts, host))
+	if (!str_eq(host, known.authority) && !list_has(p->hosts, host))
 		return NULL;
-	/* Combine the scheme of the portal's URL with the request's host. */
-	return arena_printf(t->arena, "%.*s%s", (int)(known_host - known), known, host);
+	return arena_printf(t->arena, "%s://%s", known.scheme, host);
 }

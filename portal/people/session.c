@@ -4,6 +4,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
@@ -106,15 +107,13 @@ bool request_is_own(const struct txn *t)
 {
 	const char *origin = web_header(t->request, "origin");
 	const char *host = web_header(t->request, "host");
-	const char *url = t->portal->url;
-	const char *scheme_end = strstr(url, "://");
+	struct url url;
 
 	/* Without an Origin, require a custom header, which a cross-site form cannot send. */
 	if (!origin)
 		return web_header(t->request, "x-requested-with") != NULL;
-	return scheme_end && host &&
-	       str_eq(origin,
-		       arena_printf(t->arena, "%.*s://%s", (int)(scheme_end - url), url, host));
+	return host && url_parse(t->arena, t->portal->url, &url) &&
+	       str_eq(origin, arena_printf(t->arena, "%s://%s", url.scheme, host));
 }
 
 static bool method_is_safe(const char *method)

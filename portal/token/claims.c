@@ -5,6 +5,7 @@
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 #include "portal/core/caller.h"
 #include "portal/core/catalog.h"
@@ -31,29 +32,24 @@ const char *claims_issuer(const struct txn *t)
 
 /* Returns whether the URL has the API's id, or is at or below its base path. The host is ignored,
  * because a gateway has many names. */
-static bool resource_matches_api(const char *url, const struct entry *e)
+static bool resource_matches_api(struct arena *a, const char *resource, const struct entry *e)
 {
-	const char *authority = strstr(url, "://");
-	size_t n = strlen(e->context);
-	const char *path;
+	const size_t n = strlen(e->context);
+	struct url url;
 
-	if (str_starts(url, RESOURCE_ID_PREFIX))
-		return entry_has_id(e, url + strlen(RESOURCE_ID_PREFIX));
-	if (!authority || authority == url || strchr(url, '#') || n == 0)
+	if (str_starts(resource, RESOURCE_ID_PREFIX))
+		return entry_has_id(e, resource + strlen(RESOURCE_ID_PREFIX));
+	if (n == 0 || strchr(resource, '#') || !url_parse(a, resource, &url))
 		return false;
-	authority += strlen("://");
-	path = authority + strcspn(authority, "/?");
-	if (strncmp(path, e->context, n) != 0)
-		return false;
-	return path[n] == '\0' || path[n] == '/' || path[n] == '?';
+	return str_starts(url.path, e->context) && (url.path[n] == '\0' || url.path[n] == '/');
 }
 
-static bool api_is_requested(const struct vec *resources, const struct entry *e)
+static bool api_is_requested(struct arena *a, const struct vec *resources, const struct entry *e)
 {
 	if (!resources || resources->n == 0)
 		return true;
 	vec_foreach (const char *, url, resources)
-		if (resource_matches_api(url, e))
+		if (resource_matches_api(a, url, e))
 			return true;
 	return false;
 }
@@ -83,7 +79,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 		struct subscribed *found;
 
 		if (!e || e->state == STATE_RETIRED || !subscription_grants(app, s, e, type) ||
-			!api_is_requested(resources, e))
+			!api_is_requested(t->arena, resources, e))
 			continue;
 		found = arena_alloc(t->arena, sizeof(*found));
 		*found = (struct subscribed){ e, s };

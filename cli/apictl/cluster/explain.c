@@ -11,6 +11,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 
 /* Parses the arguments [NAME] [METHOD PATH]. The path may be a whole URL. */
@@ -21,6 +22,7 @@ static bool call_parse(
 	/* METHOD and PATH come as a pair, so an odd number of arguments includes NAME. */
 	const char *name = n % 2 == 1 ? args->names.at[0] : NULL;
 	const char *target;
+	struct url url;
 
 	*ret = (struct explain_call){ .api = { KIND_API, cli->ns, name } };
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
@@ -37,10 +39,10 @@ static bool call_parse(
 		*c = (char)toupper((unsigned char)*c);
 	ret->method = args->names.at[n - 2];
 	target = args->names.at[n - 1];
-	/* Strip the scheme and the host from a whole URL. */
-	ret->target = *target != '/' && strstr(target, "://")
-			      ? strchrnul(strstr(target, "://") + strlen("://"), '/')
-			      : target;
+	ret->target = target;
+	if (url_parse(cli->arena, target, &url))
+		ret->target = url.query ? arena_printf(cli->arena, "%s?%s", url.path, url.query)
+					: url.path;
 	return *ret->target == '/' ||
 	       cli_misused(cli, err, "\"%s\" is not a path; write one such as /orders/v1/items",
 		       target);

@@ -9,6 +9,7 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 
@@ -83,14 +84,12 @@ bool config_write(struct arena *a, const struct config *c, struct err *err)
 
 /* ---- environments ---- */
 
-bool url_has_host(const char *url)
+bool url_is_http(struct arena *a, const char *text)
 {
-	const char *host = str_starts(url, "https://")	? url + strlen("https://")
-			   : str_starts(url, "http://") ? url + strlen("http://")
-							: "";
+	struct url url;
 
-	/* A delimiter directly after the scheme, as in "https://:443", means an empty host. */
-	return *host && !strchr("/:?#", *host) && !strpbrk(url, " \t\r\n");
+	return url_parse(a, text, &url) &&
+	       (str_eq(url.scheme, "http") || str_eq(url.scheme, "https"));
 }
 
 const char *url_base(struct arena *a, const char *url)
@@ -125,16 +124,16 @@ static const char *base_url_get(
 /* Returns the token endpoint. A URL without a path is a base URL, and gets the default path. */
 static const char *token_url(struct arena *a, const char *url, const char *apim)
 {
-	const char *host = url ? strstr(url, "://") : NULL;
-	const char *path = host ? strchr(host + strlen("://"), '/') : NULL;
+	struct url parts;
 
-	if (path && !str_eq(path, "/"))
+	if (url_parse(a, url, &parts) && !str_eq(parts.path, "/"))
 		return url;
 	url = str_empty(url) ? apim : url_base(a, url);
 	return url ? arena_printf(a, "%s/oauth2/token", url) : NULL;
 }
 
-static bool check_urls(const struct config *c, const struct environment *e, struct err *err)
+static bool check_urls(
+	struct arena *a, const struct config *c, const struct environment *e, struct err *err)
 {
 	const char *const urls[] = { e->publisher, e->devportal, e->registration, e->admin,
 		e->token };
@@ -144,7 +143,7 @@ static bool check_urls(const struct config *c, const struct environment *e, stru
 			return err_set(err, ERR_INVALID,
 				"%s: environment \"%s\" has no apim: add the portal's URL", c->path,
 				e->name);
-		if (!url_has_host(urls[i]))
+		if (!url_is_http(a, urls[i]))
 			return err_set(err, ERR_INVALID,
 				"%s: environment \"%s\" has the URL \"%s\": expected one such as "
 				"https://wso2apim:32001",
@@ -179,7 +178,7 @@ bool config_environment(struct arena *a, const struct config *c, const char *nam
 			*parts[i] = ret->apim;
 	ret->token = token_url(
 		a, str_empty(token) ? json_get_str(e, "token_endpoint") : token, ret->apim);
-	return check_urls(c, ret, err);
+	return check_urls(a, c, ret, err);
 }
 
 /* ---- keys.json ---- */

@@ -59,7 +59,7 @@ bool config_set_credentials(struct arena *a, const char *environment, const stru
 	struct err *err) MUST_CHECK;
 
 /* Reports whether the URL is http or https and has a host. */
-bool url_has_host(const char *url);
+bool url_is_http(struct arena *a, const char *text);
 
 /* Returns the URL without "/api/am/...", "/client-registration/..." or a trailing slash. */
 const char *url_base(struct arena *a, const char *url);

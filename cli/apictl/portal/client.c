@@ -11,6 +11,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/version.h"
 #include "lib/http/http.h"
+#include "lib/http/url.h"
 #include "lib/json/json.h"
 
 enum {
@@ -115,14 +116,6 @@ static bool add_remedy(struct err *err, const char *text)
 	return false;
 }
 
-static const char *host_of(struct arena *a, const char *url)
-{
-	const char *host = strstr(url, "://") + strlen("://");
-
-	/* An IPv6 address, such as [::1], contains colons, so it is not cut at the first one. */
-	return arena_dupn(a, host, strcspn(host, *host == '[' ? "/" : ":/"));
-}
-
 static bool host_is_ip_address(const char *host)
 {
 	return *host == '[' || !host[strspn(host, "0123456789.")];
@@ -132,7 +125,8 @@ static bool fail_unreachable(const struct portal *p, const struct http_request *
 	const struct http_response *r, struct err *err)
 {
 	struct arena *a = p->cli->arena;
-	const char *host = host_of(a, q->url);
+	struct url url;
+	const char *host = url_parse(a, q->url, &url) ? url.host : "HOST";
 
 	/* Match only a part of libcurl's message, because its wording differs between releases. */
 	if (r->is_untrusted && strstr(err->msg, "subject name"))

@@ -35,7 +35,7 @@ static bool urls_check(struct cli *cli, const struct args *args, struct err *err
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
-		if (rows[i].url && !url_has_host(rows[i].url))
+		if (rows[i].url && !url_is_http(cli->arena, rows[i].url))
 			return cli_misused(cli, err,
 				"%s: \"%s\" does not begin with https:// and a host name",
 				rows[i].flag, rows[i].url);

@@ -8,6 +8,7 @@
 #include "cli/apictl/local/config.h"
 #include "cli/apictl/local/download.h"
 #include "cli/apictl/local/path.h"
+#include "compiler/openapi/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -108,12 +109,13 @@ static bool read_document(struct cli *cli, const struct args *args, const char *
 static const char *server_path(struct arena *a, const struct json *document)
 {
 	const char *url = json_get_str(json_at(json_get(document, "servers"), 0), "url");
-	const char *host = url ? strstr(url, "://") : NULL;
-	const char *path = host ? strchr(host + strlen("://"), '/') : url;
+	/* The URL may have variables in its host, too, so it is read as the compiler does. */
+	const char *path =
+		url && (*url == '/' || strstr(url, "://")) ? endpoint_url_path(a, url) : NULL;
 
 	/* A relative path, or one with a server variable such as {stage}, cannot be the base
 	 * path. */
-	if (!path || *path != '/' || strchr(path, '{'))
+	if (!path || strchr(path, '{'))
 		return NULL;
 	return arena_dupn(a, path, strcspn(path, "?#"));
 }

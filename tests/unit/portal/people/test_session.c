@@ -154,6 +154,10 @@ static void request_of_another_site_never_acts_for_a_person(void **state)
 		{ "https://elsewhere.example", "portal", 403 },
 		{ "https://portal.elsewhere.example", NULL, 403 },
 		{ "http://portal", NULL, 403 },
+		{ "https://portal:8443", NULL, 403 },
+		{ "https://portal/", NULL, 403 },
+		{ "https://portal@elsewhere.example", NULL, 403 },
+		{ "https://elsewhere.example@portal", NULL, 403 },
 		{ "null", NULL, 403 },
 	};
 	struct scene *s = *state;

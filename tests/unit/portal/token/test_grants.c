@@ -145,6 +145,10 @@ static void secret_from_another_replica_is_good_at_once(void **state)
 
 static void token_is_for_the_named_resource_only(void **state) /* RFC 8707, 2 */
 {
+	static const char *const others[] = { "https://gw:9095/store", "/store/v1.0.0",
+		"https://gw/store/v1.0.0#x", "https://gw/store/v1.0.0#", "https://gw/store/v1.0.01",
+		"https://gw?/store/v1.0.0", "https://gw/x/store/v1.0.0", "://gw/store/v1.0.0",
+		"https://gw/store/v1.0.0/../../admin" };
 	struct scene *s = *state;
 	const char *client = scene_client(s, APPLICATION);
 
@@ -154,15 +158,17 @@ static void token_is_for_the_named_resource_only(void **state) /* RFC 8707, 2 */
 			"&resource=https://gw:9095/store/v1.0.0/products")
 			.status,
 		200);
-	assert_refused(scene_post(s, "/oauth2/token", client,
-			       "grant_type=client_credentials&resource=https://gw:9095/store"),
-		400, "invalid_target");
-	assert_refused(scene_post(s, "/oauth2/token", client,
-			       "grant_type=client_credentials&resource=/store/v1.0.0"),
-		400, "invalid_target");
-	assert_refused(scene_post(s, "/oauth2/token", client,
-			       "grant_type=client_credentials&resource=https://gw/store/v1.0.0#x"),
-		400, "invalid_target");
+	assert_int_equal(
+		scene_post(s, "/oauth2/token", client,
+			"grant_type=client_credentials&resource=wss://[::1]:9095/store/v1.0.0?x=1")
+			.status,
+		200);
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_refused(
+			scene_post(s, "/oauth2/token", client,
+				arena_printf(s->a, "grant_type=client_credentials&resource=%s",
+					others[i])),
+			400, "invalid_target");
 }
 
 /* ---- programs at the REST API ---- */

@@ -66,15 +66,15 @@ static void environment_without_a_url_is_refused(void **state)
 
 static void environment_with_half_a_url_is_refused(void **state)
 {
-	static const char *const urls[] = { "wso2apim:32001", "https://", "http:///x",
-		"https://:80", "https://a host" };
+	static const char *const urls[] = { "wso2apim:32001", "https://", "ftp://x", "https://:80",
+		"https://a host" };
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct environment e;
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(urls); i++)
-		assert_false(url_has_host(urls[i]));
-	assert_true(url_has_host("https://[::1]:9443/portal"));
+		assert_false(url_is_http(a, urls[i]));
+	assert_true(url_is_http(a, "https://[::1]:9443/portal"));
 	assert_false(read_environment(a, "{'apim':'wso2apim:32001'}", &e));
 	assert_non_null(strstr(err.msg, "\"k8s\" has the URL \"wso2apim:32001\""));
 }
