@@ -50,26 +50,28 @@ const char *security_scope_lacking(const struct model_operation *op, const struc
 	return lacking;
 }
 
-/* Returns scheme i, or NULL after the last. An operation that names none has the default Security
- * as its only scheme. */
+/* An operation that names no scheme has the default Security as its only one. */
+static size_t schemes_count(const struct model_operation *op)
+{
+	return op->security && op->security->names.n > 0 ? op->security->names.n : 1;
+}
+
 static const struct model_name *scheme_at(const struct model_operation *op, size_t i)
 {
 	static const struct model_name by_default = { .name = "default" };
 
-	if (op->security && i < op->security->names.n)
-		return op->security->names.at[i];
-	return i == 0 ? &by_default : NULL;
+	return op->security && i < op->security->names.n ? op->security->names.at[i] : &by_default;
 }
 
 /* Advances to the next entry, or from an empty range to the first. Returns false at the end. */
 static bool entry_next(struct entry *e)
 {
-	const struct model_name *first = scheme_at(e->op, e->end), *scheme;
+	const size_t n = schemes_count(e->op);
 
-	if (!first)
+	if (e->end == n)
 		return false;
 	e->begin = e->end;
-	while ((scheme = scheme_at(e->op, e->end)) && scheme->entry == first->entry)
+	while (e->end < n && scheme_at(e->op, e->end)->entry == scheme_at(e->op, e->begin)->entry)
 		e->end++;
 	return true;
 }
