@@ -59,7 +59,8 @@ bool revocations_apply(const struct source *s, const char *gateway_dir, struct e
 	const struct vec files = paths_list(a, path_join(a, gateway_dir, "credentials"));
 	bool is_complete;
 	const struct vec manifests = manifests_read_valid(a, s->path, &is_complete);
-	const struct cluster c = cluster_of_manifests(a, &manifests, s->ns, s->key_seed);
+	const struct cluster c =
+		cluster_of_namespace(namespaces_of_manifests(a, &manifests), s->ns, s->key_seed);
 
 	vec_foreach (const char *, path, &files)
 		if (str_ends(path, SUFFIX) &&

@@ -111,7 +111,8 @@ static int manifests_compile(struct arena *a, struct source *s, const struct vec
 			"a gateway serves one API: choose one of %.300s with --api NAME", text);
 	if (!api)
 		return fail(&err);
-	c = cluster_of_manifests(a, manifests, ref_of(api->object).ns, s->key_seed);
+	c = cluster_of_namespace(
+		namespaces_of_manifests(a, manifests), ref_of(api->object).ns, s->key_seed);
 	cluster_preview(&c, cluster_ref(api->object), &preview);
 	vec_foreach (const char *, problem, &c.problems)
 		(void)fprintf(stderr, "%s\n", problem);

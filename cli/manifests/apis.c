@@ -66,8 +66,12 @@ static const struct cluster *cluster_for(struct manifest_set *set, const char *n
 
 	if (c)
 		return c;
+	if (!set->namespaces) {
+		set->index = manifests_index(set->a, set->manifests);
+		set->namespaces = namespaces_of_manifests(set->a, set->manifests);
+	}
 	c = arena_alloc(set->a, sizeof(*c));
-	*c = cluster_of_manifests(set->a, set->manifests, ns, KEY_SEED);
+	*c = cluster_of_namespace(set->namespaces, ns, KEY_SEED);
 	map_set(set->a, &set->clusters, span_of(ns), c);
 	vec_foreach (const char *, problem, &c->problems)
 		if (set->notes)
@@ -88,7 +92,7 @@ const struct cluster *api_resolve(struct manifest_set *set, const struct manifes
 	const struct cluster *c = cluster_for(set, ref_of(api->object).ns);
 
 	cluster_read_api(c, cluster_ref(api->object), ret);
-	manifests_check_configmaps(&r, set->manifests, ref_of(api->object).ns, &ret->api);
+	manifests_check_configmaps(&r, &set->index, ref_of(api->object).ns, &ret->api);
 	vec_foreach (const struct problem *, p, &ret->problems)
 		if (problem_is_unreadable_document(ret, p))
 			reader_refuse(&r, "InvalidDocument", manifest_place(set->a, api), "%s",

@@ -10,7 +10,10 @@
 struct manifest_set {
 	struct arena *a;
 	const struct vec *manifests;
-	struct json *notes;  /* a set of strings, or NULL to collect no notes */
+	struct json *notes; /* a set of strings, or NULL to collect no notes */
+	/* The other members are filled on first use. */
+	struct manifest_index index;
+	const struct namespaces *namespaces;
 	struct map clusters; /* by namespace */
 };
 

@@ -33,6 +33,52 @@ static const struct service {
 	{ KIND_RATE_LIMITING, ratelimit_needs, ratelimit_reconcile },
 };
 
+struct stored {
+	struct object object;
+	const struct security *security; /* NULL for other kinds */
+};
+
+struct namespaces {
+	struct cluster shared; /* the objects that can be referred to from another namespace */
+	struct map manifests;  /* for each namespace, a struct vec with those of its cluster */
+	struct vec common;     /* the manifests of every namespace's cluster */
+};
+
+/* ---- objects ---- */
+
+static struct stored *stored_find(const struct cluster *c, struct ref ref)
+{
+	struct stored *own = map_get(&c->objects, manifest_key(c->arena, ref));
+
+	return own || !c->shared ? own : stored_find(c->shared, ref);
+}
+
+static const struct security *security_new(struct arena *a, const struct json *object)
+{
+	struct security *s = arena_alloc(a, sizeof(*s));
+	struct findings ignored;
+
+	findings_init(&ignored, a);
+	security_decode(a, object, s, &ignored);
+	return s;
+}
+
+static void cluster_store(struct cluster *c, const struct json *json)
+{
+	struct arena *a = c->arena;
+	const struct ref ref = ref_of(json);
+	struct stored *s = arena_alloc(a, sizeof(*s));
+
+	s->object = (struct object){ .ref = ref, .json = json };
+	if (ref.kind == KIND_SECURITY)
+		s->security = security_new(a, json);
+	map_set(a, &c->objects, manifest_key(a, ref), s);
+	multimap_add(
+		a, &c->lists, manifest_key(a, (struct ref){ ref.kind, ref.ns, NULL }), &s->object);
+	multimap_add(
+		a, &c->lists, manifest_key(a, (struct ref){ ref.kind, NULL, NULL }), &s->object);
+}
+
 static void string_data_encode(struct arena *a, struct json *secret)
 {
 	json_foreach (entry, json_get(secret, "stringData"))
@@ -46,16 +92,13 @@ static void cluster_apply(struct cluster *c, const struct json *manifest, const 
 {
 	struct arena *a = c->arena;
 	const struct ref ref = ref_of(manifest);
-	struct object *o = arena_alloc(a, sizeof(*o));
 	struct json *json;
 
 	if (ref.kind == KIND_NONE || !ref.name)
 		return;
-	/* Avoid copying ConfigMaps: documents are large, and each namespace gets its own
-	 * cluster. */
+	/* Avoid copying ConfigMaps, because documents are large. */
 	if (ref.kind == KIND_CONFIG_MAP && ref.ns) {
-		*o = (struct object){ .ref = ref, .json = manifest };
-		vec_add(a, &c->objects, o);
+		cluster_store(c, manifest);
 		return;
 	}
 	json = json_dup(a, manifest);
@@ -67,34 +110,45 @@ static void cluster_apply(struct cluster *c, const struct json *manifest, const 
 		json_set_str(a, json_sub(a, json, "metadata"), "namespace", ns);
 	if (ref.kind == KIND_SECRET)
 		string_data_encode(a, json);
-	*o = (struct object){ .ref = ref_of(json), .json = json };
-	vec_add(a, &c->objects, o);
+	cluster_store(c, json);
 }
 
 const struct json *cluster_get(const struct cluster *c, struct ref ref)
 {
-	const struct json *last = NULL;
+	const struct stored *s = stored_find(c, ref);
 
-	vec_foreach (const struct object *, o, &c->objects)
-		if (ref_eq(o->ref, ref))
-			last = o->json;
-	return last || !c->fetch ? last : c->fetch(c->arg, ref);
+	if (s)
+		return s->object.json;
+	return c->fetch ? c->fetch(c->arg, ref) : NULL;
+}
+
+const struct security *cluster_decode_security(const struct cluster *c, const struct json *object)
+{
+	const struct stored *s = stored_find(c, ref_of(object));
+
+	return s && s->security ? s->security : security_new(c->arena, object);
 }
 
 /* Lists the objects of a kind in one namespace, or in all if ns is NULL. */
 static struct vec cluster_list(const struct cluster *c, enum kind kind, const char *ns)
 {
+	const struct span key = manifest_key(c->arena, (struct ref){ .kind = kind, .ns = ns });
 	struct vec items = { 0 };
 
 	if (c->list)
 		return c->list(c->arg, &(struct world_list){ .kind = kind, .ns = ns });
-	vec_foreach (struct object *, o, &c->objects)
+	for (const struct cluster *layer = c; layer; layer = layer->shared) {
+		const struct vec versions = multimap_get(&layer->lists, key);
+
 		/* If an object was applied several times, list only its last version. */
-		if (o->ref.kind == kind && (!ns || str_eq(o->ref.ns, ns)) &&
-			cluster_get(c, o->ref) == o->json)
-			vec_add(c->arena, &items, o);
+		vec_foreach (struct object *, o, &versions)
+			if (&stored_find(c, o->ref)->object == o)
+				vec_add(c->arena, &items, o);
+	}
 	return items;
 }
+
+/* ---- services ---- */
 
 /* Adds the requested objects that the world still lacks. The name ALL_NAMES requests all objects of
  * a kind, combined into one. */
@@ -203,6 +257,8 @@ void cluster_run_services(
 		service_run(c, &services[i], visit, arg);
 }
 
+/* ---- manifests ---- */
+
 struct ref cluster_ref(const struct json *manifest)
 {
 	const struct ref ref = ref_of(manifest);
@@ -232,30 +288,71 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 	cluster_apply(c, manifest, ns ? ns : CLUSTER_DEFAULT_NAMESPACE);
 }
 
-struct cluster cluster_of_manifests(
-	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed)
+static struct vec *namespace_add(struct namespaces *all, const char *ns, struct vec *lists)
 {
-	struct json *env = json_object(a);
-	struct cluster c = { .arena = a, .system_ns = CLUSTER_SYSTEM_NAMESPACE, .env = env };
+	struct arena *a = all->shared.arena;
+	struct vec *own = arena_alloc(a, sizeof(*own));
 
-	cluster_apply(&c,
-		json_format(a,
-			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'stringData':{'key':%s}}",
-			SECURITY_KEYS_SECRET, key_seed),
-		c.system_ns);
-	vec_foreach (const struct manifest *, m, manifests) {
+	vec_foreach (struct manifest *, m, &all->common)
+		vec_add(a, own, m);
+	map_set(a, &all->manifests, span_of(ns), own);
+	vec_add(a, lists, own);
+	return own;
+}
+
+const struct namespaces *namespaces_of_manifests(struct arena *a, const struct vec *manifests)
+{
+	struct namespaces *all = arena_alloc(a, sizeof(*all));
+	struct vec lists = { 0 };
+
+	all->shared.arena = a;
+	vec_add(a, &lists, &all->common);
+	vec_foreach (struct manifest *, m, manifests) {
 		const struct ref ref = ref_of(m->object);
-		const bool is_in_namespace =
-			!ref.ns || str_eq(ref.ns, ns ? ns : CLUSTER_DEFAULT_NAMESPACE);
 		const bool is_reconciled = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
 					   ref.kind == KIND_RATE_LIMITING;
 
+		if (!ref.ns || ref.kind == KIND_API_POLICY ||
+			(is_reconciled && str_eq(ref.ns, CLUSTER_SYSTEM_NAMESPACE))) {
+			vec_foreach (struct vec *, list, &lists)
+				vec_add(a, list, m);
+			continue;
+		}
+		struct vec *own = map_get(&all->manifests, span_of(ref.ns));
+
+		vec_add(a, own ? own : namespace_add(all, ref.ns, &lists), m);
+		/* An API cannot see the APIs, Securities and RateLimitings of other teams. */
+		if (!is_reconciled)
+			cluster_apply(&all->shared, m->object, ref.ns);
+	}
+	return all;
+}
+
+struct cluster cluster_of_namespace(
+	const struct namespaces *all, const char *ns, const char *key_seed)
+{
+	const struct vec *own =
+		map_get(&all->manifests, span_of(ns ? ns : CLUSTER_DEFAULT_NAMESPACE));
+	struct arena *a = all->shared.arena;
+	struct json *env = json_object(a);
+	struct cluster c = { .arena = a,
+		.shared = &all->shared,
+		.system_ns = CLUSTER_SYSTEM_NAMESPACE,
+		.env = env };
+
+	if (!cluster_get(&c, (struct ref){ KIND_SECRET, c.system_ns, SECURITY_KEYS_SECRET }))
+		cluster_apply(&c,
+			json_format(a,
+				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'stringData':{'key':%s}}",
+				SECURITY_KEYS_SECRET, key_seed),
+			c.system_ns);
+	vec_foreach (const struct manifest *, m, own ? own : &all->common) {
+		const struct ref ref = ref_of(m->object);
+
 		/* Remember each ConfigMap's file, so that diagnostics can name it. */
-		if (is_in_namespace && ref.kind == KIND_CONFIG_MAP && ref.name)
+		if (ref.kind == KIND_CONFIG_MAP && ref.name)
 			json_set_str(a, json_sub(a, env, ENV_FILES), ref.name, m->file);
-		/* Omit the APIs, Securities and RateLimitings of other teams' namespaces. */
-		if (is_in_namespace || !is_reconciled || str_eq(ref.ns, c.system_ns))
-			manifest_apply(&c, m->object, ns);
+		manifest_apply(&c, m->object, ns);
 	}
 	cluster_run_services(&c, NULL, NULL);
 	return c;
@@ -264,14 +361,8 @@ struct cluster cluster_of_manifests(
 const char *cluster_outdated_policy(const struct cluster *c, struct ref security, struct span last)
 {
 	const struct world *w = cluster_plan_begin(c, security, security_needs)->world;
-	struct findings ignored;
-	struct security s;
 
-	if (!w->root)
-		return NULL;
-	findings_init(&ignored, c->arena);
-	security_decode(c->arena, w->root, &s, &ignored);
-	return outdated_policy(w, &s, last);
+	return w->root ? outdated_policy(w, cluster_decode_security(c, w->root), last) : NULL;
 }
 
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)

@@ -5,6 +5,7 @@
 
 #include "cli/manifests/manifest.h"
 #include "lib/api/object.h"
+#include "lib/base/multimap.h"
 #include "lib/base/span.h"
 #include "lib/base/vec.h"
 
@@ -13,15 +14,19 @@
 struct arena;
 struct inputs;
 struct json;
+struct namespaces;
 struct needs;
 struct plan;
 struct preview;
+struct security;
 struct world;
 struct world_list;
 
 struct cluster {
 	struct arena *arena;
-	struct vec objects; /* struct object *; the last one with a name wins */
+	struct map objects;    /* by kind, namespace and name; the last one with a name wins */
+	struct multimap lists; /* the same objects by kind, and by kind and namespace */
+	const struct cluster *shared; /* has the objects that `objects` lacks; may be NULL */
 	const char *system_ns;
 	const struct json *env; /* passed to each struct world */
 	struct vec problems;	/* const char *: the messages of failed conditions */
@@ -33,11 +38,15 @@ struct cluster {
 	void *arg;
 };
 
-/* Builds the cluster for the APIs of one namespace from a list of struct manifest, and reconciles
- * its Securities and RateLimitings. A NULL ns selects the APIs without a namespace, to which every
- * APIPolicy applies. */
-struct cluster cluster_of_manifests(
-	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed);
+/* Sorts a list of struct manifest by namespace, so that the clusters of many namespaces can share
+ * their objects. */
+const struct namespaces *namespaces_of_manifests(struct arena *a, const struct vec *manifests);
+
+/* Builds the cluster for the APIs of one namespace, and reconciles its Securities and
+ * RateLimitings. A NULL ns selects the APIs without a namespace, to which every APIPolicy applies.
+ */
+struct cluster cluster_of_namespace(
+	const struct namespaces *all, const char *ns, const char *key_seed);
 
 /* Reconciles all Securities and RateLimitings, and stores what their services would write. Each
  * plan is passed to `visit`, unless that is NULL. */
@@ -53,6 +62,10 @@ struct ref cluster_ref(const struct json *manifest);
 
 /* Returns the object, or NULL if it does not exist. */
 const struct json *cluster_get(const struct cluster *c, struct ref ref);
+
+/* Decodes a Security that cluster_get has returned, and ignores its errors. A stored Security is
+ * decoded only once, because many APIs may share its consumers. */
+const struct security *cluster_decode_security(const struct cluster *c, const struct json *object);
 
 /* Returns the policy that security-svc would make of `last` while the Security is not Ready.
  * Returns NULL if the Security does not exist, or if `last` is no policy. */

@@ -13,13 +13,15 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* Returns the new version of the API with the same name and namespace, or NULL. */
-static const struct version *successor_find(const struct version *old, const struct vec *versions)
+/* Returns the first version of each API, by manifest_key. */
+static struct map versions_index(struct arena *a, const struct vec *versions)
 {
-	vec_foreach (const struct version *, v, versions)
-		if (str_eq(v->ref.name, old->ref.name) && str_eq(v->ref.ns, old->ref.ns))
-			return v;
-	return NULL;
+	struct map index = { 0 };
+
+	vec_foreach (struct version *, v, versions)
+		if (!map_get(&index, manifest_key(a, v->ref)))
+			map_set(a, &index, manifest_key(a, v->ref), v);
+	return index;
 }
 
 static void versions_compare(struct arena *a, const struct version *old,
@@ -43,6 +45,7 @@ void compare_files(struct arena *a, const struct vec *before, const struct vec *
 	struct toolkit_diagnostics *ret)
 {
 	const struct vec olds = versions_find(a, before, ret), news = versions_find(a, after, ret);
+	const struct map successors = versions_index(a, &news);
 
 	if (olds.n == 0 || news.n == 0)
 		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
@@ -53,7 +56,9 @@ void compare_files(struct arena *a, const struct vec *before, const struct vec *
 	vec_foreach (const struct version *, old, &olds) {
 		/* If each side has only one API, compare the two even if their names differ. */
 		const struct version *fresh =
-			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
+			olds.n == 1 && news.n == 1
+				? news.at[0]
+				: map_get(&successors, manifest_key(a, old->ref));
 		struct reader r = { .a = a, .diagnostics = ret, .document = old->file };
 
 		if (fresh)

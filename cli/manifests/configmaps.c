@@ -15,18 +15,22 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-struct generator {
-	struct arena *a;
-	const struct vec *files;
-	struct vec *manifests;
-	struct vec used; /* the files that an API has used */
+/* The files from which one kind of ConfigMap can be generated. */
+struct candidates {
+	struct vec all;
+	struct multimap
+		by_name; /* by the derived name, and by each end of it that follows a dash */
+	struct multimap by_folder;
 };
 
-/* The ConfigMap names in one field of an API, and a predicate for the files from which those
- * ConfigMaps can be generated. */
-struct wanted {
-	const struct vec *names;
-	bool (*file_fits)(struct arena *a, struct toolkit_document *file);
+struct generator {
+	struct arena *a;
+	struct vec *manifests;
+	struct map configmaps; /* those among the manifests, by manifest_key */
+	struct candidates documents;
+	struct candidates overlays;
+	struct json *scripts;
+	struct map used; /* the files that an API has used, by their address */
 };
 
 static const char *base_name(const char *path)
@@ -51,48 +55,62 @@ bool file_is_openapi(struct arena *a, struct toolkit_document *file)
 	return (file->root || toolkit_parse(a, file, &ignored)) && file_has_version(file);
 }
 
-static bool paths_share_folder(const char *x, const char *y)
+static struct span folder_of(const char *path)
 {
-	const size_t n = (size_t)(base_name(x) - x);
+	return (struct span){ path, (size_t)(base_name(path) - path) };
+}
 
-	return n == (size_t)(base_name(y) - y) && strncmp(x, y, n) == 0;
+static void candidate_add(struct arena *a, struct candidates *to, struct toolkit_document *file)
+{
+	const char *name = configmap_name_of(a, file->name);
+
+	vec_add(a, &to->all, file);
+	multimap_add(a, &to->by_folder, folder_of(file->name), file);
+	multimap_add(a, &to->by_name, span_of(name), file);
+	for (const char *dash = strchr(name, '-'); dash; dash = strchr(dash + 1, '-'))
+		multimap_add(a, &to->by_name, span_of(dash + 1), file);
+}
+
+static struct generator generator_new(
+	struct arena *a, const struct vec *files, struct vec *manifests)
+{
+	struct generator g = { .a = a, .manifests = manifests, .scripts = json_object(a) };
+
+	vec_foreach (struct manifest *, m, manifests)
+		if (ref_of(m->object).kind == KIND_CONFIG_MAP)
+			map_set(a, &g.configmaps, manifest_key(a, ref_of(m->object)), m);
+	vec_foreach (struct toolkit_document *, file, files) {
+		if (str_ends(file->name, ".lua"))
+			json_set_str(a, g.scripts, base_name(file->name), file->text);
+		if (file_is_openapi(a, file))
+			candidate_add(a, &g.documents, file);
+		if (file_is_overlay(a, file))
+			candidate_add(a, &g.overlays, file);
+	}
+	return g;
 }
 
 /* Returns the file for the ConfigMap `name` by the rules in configmaps.h, or NULL if there is no
  * unique match. */
-static struct toolkit_document *document_find(
-	const struct generator *g, const struct manifest *api, const char *name, struct wanted w)
+static struct toolkit_document *document_find(const struct candidates *files,
+	const struct manifest *api, const char *name, bool is_only_one)
 {
-	const bool is_only_one = w.names->n == 1;
-	struct vec named = { 0 }, beside = { 0 }, all = { 0 };
+	const struct vec named = multimap_get(&files->by_name, span_of(name));
+	const struct vec beside = multimap_get(&files->by_folder, folder_of(api->file));
 
-	vec_foreach (struct toolkit_document *, file, g->files) {
-		const char *derived_name = configmap_name_of(g->a, file->name);
-
-		if (!w.file_fits(g->a, file))
-			continue;
-		if (str_eq(derived_name, name) ||
-			str_ends(derived_name, arena_printf(g->a, "-%s", name)))
-			vec_add(g->a, &named, file);
-		if (paths_share_folder(api->file, file->name))
-			vec_add(g->a, &beside, file);
-		vec_add(g->a, &all, file);
-	}
 	/* Prefer the file that is named like the ConfigMap. If only one ConfigMap is wanted, fall
 	 * back to the only file in the API's folder, and then to the only file anywhere. */
 	if (named.n == 1)
 		return named.at[0];
 	if (is_only_one && beside.n == 1)
 		return beside.at[0];
-	return is_only_one && all.n == 1 ? all.at[0] : NULL;
+	return is_only_one && files->all.n == 1 ? files->all.at[0] : NULL;
 }
 
 static bool configmap_exists(const struct generator *g, const char *ns, const char *name)
 {
-	vec_foreach (const struct manifest *, m, g->manifests)
-		if (ref_eq(ref_of(m->object), (struct ref){ KIND_CONFIG_MAP, ns, name }))
-			return true;
-	return false;
+	return map_get(
+		&g->configmaps, manifest_key(g->a, (struct ref){ KIND_CONFIG_MAP, ns, name }));
 }
 
 static struct json *configmap_add(
@@ -105,24 +123,27 @@ static struct json *configmap_add(
 
 	*m = (struct manifest){ file, object };
 	vec_add(g->a, g->manifests, m);
+	map_set(g->a, &g->configmaps, manifest_key(g->a, ref_of(object)), m);
 	return object;
 }
 
 /* Generates each wanted ConfigMap that the manifests lack, from the matching file and the files
  * that it refers to. */
-static void documents_add(struct generator *g, const struct manifest *m, struct wanted w)
+static void documents_add(struct generator *g, const struct manifest *m, const struct vec *names,
+	const struct candidates *files)
 {
 	const char *ns = ref_of(m->object).ns;
 
-	vec_foreach (const char *, name, w.names) {
-		struct toolkit_document *file = document_find(g, m, name, w);
+	vec_foreach (const char *, name, names) {
+		struct toolkit_document *file = document_find(files, m, name, names->n == 1);
+		const uintptr_t address = (uintptr_t)file;
 		const bool exists = configmap_exists(g, ns, name);
 		struct json *entries;
 
 		/* A file counts as used if it becomes the ConfigMap. An overlay counts even if its
 		 * ConfigMap exists, so that it is not reported as unused. */
 		if (file && (!exists || file_is_overlay(g->a, file)))
-			vec_add(g->a, &g->used, file);
+			map_set(g->a, &g->used, MAP_KEY(address), file);
 		if (!file || exists)
 			continue;
 		entries = json_sub(g->a, configmap_add(g, file->name, ns, name), "binaryData");
@@ -138,29 +159,24 @@ static void documents_add(struct generator *g, const struct manifest *m, struct 
 static void hooks_add(struct generator *g, const struct manifest *m, const struct api *api)
 {
 	const char *ns = ref_of(m->object).ns;
-	struct json *scripts = json_object(g->a);
 
-	vec_foreach (const struct toolkit_document *, file, g->files)
-		if (str_ends(file->name, ".lua"))
-			json_set_str(g->a, scripts, base_name(file->name), file->text);
 	vec_foreach (const char *, name, &api->hooks)
-		if (json_len(scripts) > 0 && !configmap_exists(g, ns, name))
+		if (json_first(g->scripts) && !configmap_exists(g, ns, name))
 			json_set(g->a, configmap_add(g, m->file, ns, name), "data",
-				json_dup(g->a, scripts));
+				json_dup(g->a, g->scripts));
 }
 
 static bool file_is_used(const struct generator *g, const struct toolkit_document *file)
 {
-	vec_foreach (const struct toolkit_document *, used, &g->used)
-		if (used == file)
-			return true;
-	return false;
+	const uintptr_t address = (uintptr_t)file;
+
+	return map_get(&g->used, MAP_KEY(address));
 }
 
 struct vec configmaps_generate(struct arena *a, const struct vec *files, struct vec *manifests,
 	struct toolkit_diagnostics *ret)
 {
-	struct generator g = { a, files, manifests, { 0 } };
+	struct generator g = generator_new(a, files, manifests);
 	const size_t n = manifests->n;
 	struct vec unused = { 0 };
 	bool has_api = false;
@@ -176,8 +192,8 @@ struct vec configmaps_generate(struct arena *a, const struct vec *files, struct 
 		has_api = true;
 		findings_init(&ignored, a);
 		api_decode(a, m->object, &api, &ignored);
-		documents_add(&g, m, (struct wanted){ &api.definitions, file_is_openapi });
-		documents_add(&g, m, (struct wanted){ &api.overlays, file_is_overlay });
+		documents_add(&g, m, &api.definitions, &g.documents);
+		documents_add(&g, m, &api.overlays, &g.overlays);
 		hooks_add(&g, m, &api);
 	}
 	vec_foreach (struct toolkit_document *, file, files)

@@ -80,28 +80,26 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 			name);
 	struct toolkit_security ret = { .name = name, .endpoint = PLACEHOLDER_URL };
 	struct toolkit_issuer *issuers;
-	struct security s = { 0 };
-	struct findings ignored;
 
 	if (!object || security_find(to, name))
 		return;
-	findings_init(&ignored, in->arena);
-	security_decode(in->arena, object, &s, &ignored);
-	ret.type = security_type_name(s.type);
+	const struct security *s = cluster_decode_security(c, object);
+
+	ret.type = security_type_name(s->type);
 	ret.is_own_default = securities_is_own_default(in, name, ref_of(object).ns);
-	ret.has_consumers = s.consumers.valid != NULL;
-	ret.deny = s.deny;
+	ret.has_consumers = s->consumers.valid != NULL;
+	ret.deny = s->deny;
 	ret.scope_sets = compiled ? compiled->scope_sets : NULL;
-	ret.plans = consumers_plans(in->arena, s.consumers.valid);
-	if (security_uses_soap(&s))
+	ret.plans = consumers_plans(in->arena, s->consumers.valid);
+	if (security_uses_soap(s))
 		ret.endpoint = PLACEHOLDER_URL SECURITY_SOAP_PATH;
-	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));
-	vec_foreach (const struct security_entry *, e, &s.entries)
-		if (s.type == SECURITY_JWT)
+	ret.issuers = issuers = arena_alloc(in->arena, (s->entries.n + 1) * sizeof(*issuers));
+	vec_foreach (const struct security_entry *, e, &s->entries)
+		if (s->type == SECURITY_JWT)
 			issuers[ret.n_issuers++] = issuer_of_entry(in, name, e);
 	/* The default Security may list no issuer, and trust only the portal. A placeholder takes
 	 * the place of the portal's issuer. */
-	if (s.type == SECURITY_JWT && ret.n_issuers == 0)
+	if (s->type == SECURITY_JWT && ret.n_issuers == 0)
 		issuers[ret.n_issuers++] = (struct toolkit_issuer){ .issuer = PLACEHOLDER_URL };
 	security_add(in->arena, ret, to);
 }
@@ -238,18 +236,16 @@ static bool security_accepts_portal(
 	const struct cluster *c, const struct inputs *in, const char *name)
 {
 	const struct json *object = declared_security(c, in->ns, name);
-	struct security s = { 0 };
-	struct findings ignored;
 
 	if (!object)
 		return str_eq(name, DEFAULT_SECURITY) ||
 		       str_eq(api_policy_object(name), DEFAULT_SECURITY);
-	findings_init(&ignored, in->arena);
-	security_decode(in->arena, object, &s, &ignored);
-	vec_foreach (const struct security_entry *, e, &s.entries)
-		if (s.type != SECURITY_APIKEY && declared_names_portal(in, e))
+	const struct security *s = cluster_decode_security(c, object);
+
+	vec_foreach (const struct security_entry *, e, &s->entries)
+		if (s->type != SECURITY_APIKEY && declared_names_portal(in, e))
 			return true;
-	return s.type == SECURITY_JWT && declared_is_default(c, object);
+	return s->type == SECURITY_JWT && declared_is_default(c, object);
 }
 
 struct json *declared_portal_securities(

@@ -16,6 +16,10 @@
 #include "lib/yaml/yaml.h"
 #include "security-svc/shared_key.h"
 
+enum {
+	MAX_NAMES_BYTES = 4096, /* of the list of APIs in a message */
+};
+
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
 {
 	json_foreach (object, list) {
@@ -44,11 +48,24 @@ static const char *manifest_meta(const struct manifest *m, const char *key)
 	return json_get_str(json_get(m->object, "metadata"), key);
 }
 
-static bool manifest_is(
-	const struct manifest *m, const char *kind, const char *name, const char *ns)
+struct span manifest_key(struct arena *a, struct ref ref)
 {
-	return str_eq(json_get_str(m->object, "kind"), kind) &&
-	       str_eq(manifest_meta(m, "name"), name) && str_eq(manifest_meta(m, "namespace"), ns);
+	return span_of(arena_printf(
+		a, "%d\n%s\n%s", (int)ref.kind, ref.ns ? ref.ns : "\n", span_of(ref.name).at));
+}
+
+struct manifest_index manifests_index(struct arena *a, const struct vec *manifests)
+{
+	struct manifest_index index = { .a = a, .all = manifests };
+
+	vec_foreach (struct manifest *, m, manifests)
+		multimap_add(a, &index.by_name, manifest_key(a, ref_of(m->object)), m);
+	return index;
+}
+
+struct vec manifests_find(const struct manifest_index *index, struct ref ref)
+{
+	return multimap_get(&index->by_name, manifest_key(index->a, ref));
 }
 
 bool manifest_is_api(const struct manifest *m)
@@ -109,20 +126,14 @@ static bool configmaps_are_equal(const struct json *x, const struct json *y)
  * `file` describes the file that the user could add instead, and is NULL if the ConfigMap may be
  * missing. */
 static void configmap_check(
-	struct reader *r, const struct vec *manifests, struct ref map, const char *file)
+	struct reader *r, const struct manifest_index *index, struct ref map, const char *file)
 {
 	const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", map.name) };
+	const struct vec versions = manifests_find(index, map);
 	const struct manifest *found = NULL;
 	const char *other_ns = NULL;
 
-	vec_foreach (const struct manifest *, m, manifests) {
-		const char *ns = manifest_meta(m, "namespace");
-
-		/* Note a ConfigMap of this name in any namespace, for a better error message. */
-		if (manifest_is(m, "ConfigMap", map.name, ns))
-			other_ns = ns ? ns : "";
-		if (!manifest_is(m, "ConfigMap", map.name, map.ns))
-			continue;
+	vec_foreach (const struct manifest *, m, &versions) {
 		if (found && !configmaps_are_equal(found->object, m->object))
 			reader_warn(r, "DuplicateName", p,
 				"is among the manifests twice with different data, and only the last is checked; rename or remove one of them");
@@ -130,6 +141,11 @@ static void configmap_check(
 	}
 	if (found || !file)
 		return;
+	/* Look for a ConfigMap of this name in any namespace, for a better error message. */
+	vec_foreach (const struct manifest *, m, index->all)
+		if (str_eq(manifest_meta(m, "name"), map.name) &&
+			ref_of(m->object).kind == KIND_CONFIG_MAP)
+			other_ns = span_of(manifest_meta(m, "namespace")).at;
 	if (other_ns)
 		reader_refuse(r, "DefinitionNotFound", p,
 			"has metadata.namespace \"%.63s\", but its API has \"%.63s\"; give both the same",
@@ -140,34 +156,34 @@ static void configmap_check(
 }
 
 void manifests_check_configmaps(
-	struct reader *r, const struct vec *manifests, const char *ns, const struct api *api)
+	struct reader *r, const struct manifest_index *index, const char *ns, const struct api *api)
 {
 	vec_foreach (const char *, name, &api->overlays)
-		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
+		configmap_check(r, index, (struct ref){ KIND_CONFIG_MAP, ns, name },
 			arena_printf(r->a, "the overlay %s.yaml", name));
 	vec_foreach (const char *, name, &api->definitions)
-		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
+		configmap_check(r, index, (struct ref){ KIND_CONFIG_MAP, ns, name },
 			api->from_service ? NULL
 					  : arena_printf(r->a, "its document as %s.yaml or %s.json",
 						    name, name));
 	vec_foreach (const char *, name, &api->hooks)
-		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name }, NULL);
+		configmap_check(r, index, (struct ref){ KIND_CONFIG_MAP, ns, name }, NULL);
 }
 
 const struct manifest *manifests_choose_api(
 	struct arena *a, const struct vec *manifests, struct ref wanted, const char **ret_names)
 {
 	const struct manifest *found = NULL;
+	struct str names;
 	size_t n = 0;
 
-	*ret_names = NULL;
+	str_init(&names, a, MAX_NAMES_BYTES);
 	vec_foreach (const struct manifest *, m, manifests) {
 		const struct ref ref = ref_of(m->object);
 
 		if (ref.kind != KIND_API || !ref.name)
 			continue;
-		*ret_names =
-			*ret_names ? arena_printf(a, "%s, %s", *ret_names, ref.name) : ref.name;
+		str_addf(&names, "%s%s", names.len > 0 ? ", " : "", ref.name);
 		/* A name or namespace that is not given matches any. */
 		if ((!wanted.name || str_eq(wanted.name, ref.name)) &&
 			(!wanted.ns || !ref.ns || str_eq(wanted.ns, ref.ns))) {
@@ -175,6 +191,7 @@ const struct manifest *manifests_choose_api(
 			n++;
 		}
 	}
+	*ret_names = names.len > 0 ? names.ptr : NULL;
 	return n == 1 ? found : NULL;
 }
 
@@ -217,15 +234,15 @@ static enum kind manifest_kind(struct reader *r, const struct manifest *m)
 }
 
 /* Warns of two objects with one name and different specs, because kubectl silently applies both. */
-static void duplicate_check(struct reader *r, const struct vec *manifests, const struct manifest *m)
+static void duplicate_check(
+	struct reader *r, const struct manifest_index *index, const struct manifest *m)
 {
-	for (size_t i = 0; manifests->at[i] != m; i++) {
-		const struct manifest *earlier = manifests->at[i];
+	const struct vec versions = manifests_find(index, ref_of(m->object));
 
-		if (manifest_is(earlier, json_get_str(m->object, "kind"), manifest_meta(m, "name"),
-			    manifest_meta(m, "namespace")) &&
-			!json_equal(
-				json_get(earlier->object, "spec"), json_get(m->object, "spec"))) {
+	for (size_t i = 0; versions.at[i] != m; i++) {
+		const struct manifest *earlier = versions.at[i];
+
+		if (!json_equal(json_get(earlier->object, "spec"), json_get(m->object, "spec"))) {
 			reader_warn(r, "DuplicateName", manifest_place(r->a, m),
 				"is in %s, too, with another spec, and only the last one applies; rename or remove one of them",
 				earlier->file);
@@ -236,28 +253,29 @@ static void duplicate_check(struct reader *r, const struct vec *manifests, const
 
 /* Returns an entry of a Secret among the manifests, or a span without an address if the Secret is
  * missing, lacks the entry, or is encrypted with SOPS. */
-static struct span secret_entry_find(struct arena *a, const struct vec *manifests, const char *ns,
-	const struct shared_key_ref *ref)
+static struct span secret_entry_find(
+	const struct manifest_index *index, const char *ns, const struct shared_key_ref *ref)
 {
+	const struct vec versions =
+		manifests_find(index, (struct ref){ KIND_SECRET, ns, ref->secret });
 	const struct json *secret = NULL;
 	struct span found = { 0 };
 
-	vec_foreach (const struct manifest *, m, manifests)
-		if (manifest_is(m, "Secret", ref->secret, ns))
-			secret = m->object;
+	vec_foreach (const struct manifest *, m, &versions)
+		secret = m->object;
 	if (!secret || !ref->entry || json_get(secret, "sops"))
 		return found;
 	const char *text = json_get_str(json_get(secret, "stringData"), ref->entry);
 
 	if (text)
 		return span_of(text);
-	found.at = data_entry(a, secret, ref->entry, &found.n);
+	found.at = data_entry(index->a, secret, ref->entry, &found.n);
 	return found;
 }
 
 /* Checks a Security's shared keys as security-svc does, as far as the manifests contain them. */
 static void shared_keys_check(
-	struct reader *r, const struct vec *manifests, const struct manifest *m)
+	struct reader *r, const struct manifest_index *index, const struct manifest *m)
 {
 	const char *ns = manifest_meta(m, "namespace");
 	struct security security;
@@ -271,7 +289,7 @@ static void shared_keys_check(
 	vec_foreach (const struct security_entry *, e, &security.entries) {
 		if (!e->shared_key || !e->shared_key->secret)
 			continue;
-		struct span key = secret_entry_find(r->a, manifests, ns, e->shared_key);
+		struct span key = secret_entry_find(index, ns, e->shared_key);
 		const char *why = key.at ? shared_key_convert(e, key, &f, &key) : NULL;
 
 		if (why)
@@ -284,6 +302,8 @@ static void shared_keys_check(
 void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
 	struct toolkit_diagnostics *ret)
 {
+	const struct manifest_index index = manifests_index(a, manifests);
+
 	vec_foreach (const struct manifest *, m, manifests) {
 		struct reader r = { .a = a, .diagnostics = ret, .document = m->file };
 		const enum kind kind = manifest_kind(&r, m);
@@ -291,9 +311,9 @@ void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_
 		if (kind == KIND_NONE)
 			continue;
 		spec_check(&r, manifest_place(a, m), kind, unknown);
-		duplicate_check(&r, manifests, m);
+		duplicate_check(&r, &index, m);
 		if (kind == KIND_SECURITY)
-			shared_keys_check(&r, manifests, m);
+			shared_keys_check(&r, &index, m);
 		if (kind == KIND_API && !manifest_is_api(m))
 			reader_warn(&r, "NotChecked", manifest_place(a, m),
 				"is not checked with its documents; add metadata.name");

@@ -4,6 +4,7 @@
 
 #include "compiler/openapi/reader.h"
 #include "lib/api/object.h"
+#include "lib/base/multimap.h"
 
 #define CLUSTER_SYSTEM_NAMESPACE "wso2-system"
 
@@ -13,6 +14,22 @@ struct manifest {
 	const char *file;
 	const struct json *object;
 };
+
+/* Finds manifests by kind, namespace and name. */
+struct manifest_index {
+	struct arena *a;
+	const struct vec *all;
+	struct multimap by_name;
+};
+
+/* Returns a key for maps. A NULL namespace differs from an empty one. */
+struct span manifest_key(struct arena *a, struct ref ref);
+
+/* Indexes a list of struct manifest. */
+struct manifest_index manifests_index(struct arena *a, const struct vec *manifests);
+
+/* Returns the manifests with this kind, namespace and name, in the order of their files. */
+struct vec manifests_find(const struct manifest_index *index, struct ref ref);
 
 /* Adds the file's objects to a list of struct manifest. Returns false if it holds no Kubernetes
  * objects. */
@@ -38,8 +55,8 @@ void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_
 	struct toolkit_diagnostics *ret);
 
 /* Reports the API's duplicate ConfigMaps, and its missing documents and overlays. */
-void manifests_check_configmaps(
-	struct reader *r, const struct vec *manifests, const char *ns, const struct api *api);
+void manifests_check_configmaps(struct reader *r, const struct manifest_index *index,
+	const char *ns, const struct api *api);
 
 /* Returns the only API that matches, or NULL. A NULL name or namespace matches all. *ret_names
  * lists all APIs, and is NULL if there are none. */
