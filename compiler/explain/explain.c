@@ -197,7 +197,8 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 			.limits = q->limits,
 			.contract = c,
 			.api = c->apis,
-			.call = q->method ? &call.verdict : NULL };
+			.call = q->method ? &call.verdict : NULL,
+			.root_values = arena_alloc(a, sizeof(struct map)) };
 
 		/* Find this document's API in the contract. It exists, because all have
 		 * compiled. */

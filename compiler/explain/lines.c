@@ -90,13 +90,29 @@ static const char *origin_text(const struct line_writer *w, const struct setting
 	return place_text(w, o->place);
 }
 
+/* Returns the root's merged value. It is merged only once, because many policies make that costly.
+ */
+static struct merged root_merge(const struct line_writer *w, const struct setting_row *row)
+{
+	const uintptr_t key = (uintptr_t)row;
+	struct merged *root = map_get(w->subject->root_values, MAP_KEY(key));
+
+	if (!root) {
+		root = arena_alloc(w->a, sizeof(*root));
+		*root = setting_merge(w->subject->m, NULL, row);
+		map_set(w->a, w->subject->root_values, MAP_KEY(key), root);
+	}
+	return *root;
+}
+
 /* Describes the source with the highest precedence for a setting of op, or of the root if op is
  * NULL. */
 static const char *source_text(const struct line_writer *w, const struct model_operation *op,
 	const char *extension, const char *otherwise)
 {
+	const struct setting_row *row = setting_row_get(w->subject->m, extension);
 	const struct vec origins =
-		setting_merge(w->subject->m, op, setting_row_get(w->subject->m, extension)).origins;
+		(op ? setting_merge(w->subject->m, op, row) : root_merge(w, row)).origins;
 
 	return origins.n > 0 ? origin_text(w, origins.at[0]) : otherwise;
 }
@@ -295,13 +311,15 @@ static bool value_has(const struct json *value, const struct json *part)
 	return value && json_equal(value, part);
 }
 
-/* Narrows a merged value and all its sources to one member. */
+/* Narrows a merged value to one member, and its sources to those that have the member. */
 static struct merged member_of(
 	struct arena *a, const struct merged *whole, const struct json *member)
 {
 	struct merged part = { .value = member };
 
 	vec_foreach (const struct setting_origin *, o, &whole->origins) {
+		if (!json_get(o->value, json_key(member)))
+			continue;
 		struct setting_origin *copy = arena_alloc(a, sizeof(*copy));
 
 		*copy = *o;
@@ -377,7 +395,7 @@ void describe_value(const struct line_writer *w, const struct setting_row *row)
 	if (row->levels & 1U << EXTENSION_AT_OPERATION)
 		own = setting_merge(w->subject->m, w->subject->op, row);
 	if (row->levels & 1U << EXTENSION_AT_ROOT)
-		parts_add(w, row, "", setting_merge(w->subject->m, NULL, row),
+		parts_add(w, row, "", root_merge(w, row),
 			row->merge == MERGE_ADDS ? NULL : own.value);
 	if (!(row->levels & SETTING_JOINS_ROUTE)) {
 		parts_add(w, row, "", own, NULL);
@@ -443,7 +461,7 @@ const char *describe_limit(const struct line_writer *w, const char *name)
 
 void describe_both_levels(const struct line_writer *w, const struct setting_row *row)
 {
-	parts_add(w, row, "", setting_merge(w->subject->m, NULL, row), NULL);
+	parts_add(w, row, "", root_merge(w, row), NULL);
 	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
 }
 
@@ -451,15 +469,18 @@ void describe_nearest_level(const struct line_writer *w, const struct setting_ro
 {
 	const struct merged own = setting_merge(w->subject->m, w->subject->op, row);
 
-	parts_add(w, row, "", own.value ? own : setting_merge(w->subject->m, NULL, row), NULL);
+	parts_add(w, row, "", own.value ? own : root_merge(w, row), NULL);
 }
 
 void describe_headers(const struct line_writer *w, const struct setting_row *row)
 {
 	const struct header_rules *rules = w->subject->compiled->traffic->request_headers;
+	struct model *m = w->subject->m;
+	const bool has_own = setting_origins(m, w->subject->op, row).n > 0;
 
 	/* An operation's merged value includes the root's. */
-	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
+	parts_add(w, row, "", has_own ? setting_merge(m, w->subject->op, row) : root_merge(w, row),
+		NULL);
 	for (size_t i = 0; rules && i < rules->withheld.n; i++)
 		line_add(w, row->field,
 			arena_printf(w->a, "request.remove: %s", rules->withheld.at[i]),
@@ -469,7 +490,7 @@ void describe_headers(const struct line_writer *w, const struct setting_row *row
 /* Shows the extension under its own name if it applies, as released versions do. */
 void describe_cache(const struct line_writer *w, const struct setting_row *row)
 {
-	const struct vec origins = setting_merge(w->subject->m, NULL, row).origins;
+	const struct vec origins = root_merge(w, row).origins;
 	const struct setting_origin *first = origins.n > 0 ? origins.at[0] : NULL;
 
 	if (first && !first->policy && !first->place.is_field &&
@@ -510,7 +531,7 @@ void describe_validation(const struct line_writer *w, const struct setting_row *
 {
 	if (!w->subject->op->route)
 		describe_value(w, row);
-	else if (setting_merge(w->subject->m, NULL, row).value)
+	else if (root_merge(w, row).value)
 		line_add(w, row->field, "none", "a route has no schemas");
 }
 
@@ -523,8 +544,7 @@ static void stub_defaults_add(const struct line_writer *w)
 		const struct setting_row *row = &m->settings[i];
 		const char *value = row->defaults.without_document;
 
-		if (value && !row->defaults.apply_without_document &&
-			!setting_merge(m, NULL, row).value)
+		if (value && !row->defaults.apply_without_document && !root_merge(w, row).value)
 			line_add(w, row->field, value, "the default without a document");
 	}
 }

@@ -4,6 +4,7 @@
 
 #include "compiler/setting/row.h"
 
+struct map;
 struct verdict;
 
 /* The operation to explain, both as the model has it (m, op) and as compiled (api, compiled). */
@@ -16,6 +17,7 @@ struct explained {
 	const struct contract_api *api;
 	const struct contract_operation *compiled; /* NULL if the operation is hidden */
 	const struct verdict *call; /* NULL: the question is about the operation as a whole */
+	struct map *root_values;    /* struct merged, by row: the operations of m share them */
 };
 
 struct json *explained_lines(const struct explained *subject);

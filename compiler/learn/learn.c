@@ -74,6 +74,8 @@ struct learner *learner_new(struct model *m)
 		.resources = resources_index(&m->reader),
 		.copies = json_array(m->reader.a),
 	};
+	m->reader.parents = arena_alloc(l->a, sizeof(*m->reader.parents));
+	site_index(&m->reader, m->reader.root);
 	vec_foreach (struct model_path *, p, &m->paths) {
 		if (p->is_route)
 			continue;
@@ -252,7 +254,7 @@ static struct correction *correction_merge(struct learner *l, struct correction 
 	struct correction *known = map_get(&l->by_place, key);
 
 	if (!known) {
-		c.path = site_path(l->a, l->model->reader.root, c.at);
+		c.path = site_path(&l->model->reader, c.at);
 		known = memcpy(arena_alloc(l->a, sizeof(c)), &c, sizeof(c));
 		map_set(l->a, &l->by_place, key, known);
 		vec_add(l->a, &l->corrections, known);
@@ -267,7 +269,7 @@ static const char *cause_describe(const struct learner *l, const char *operation
 	const bool is_request = json_get(cause, "request");
 	const char *member = json_get_str(cause, "member");
 	const char *place = s->schema
-				    ? site_path(l->a, l->model->reader.root, s->schema)
+				    ? site_path(&l->model->reader, s->schema)
 				    : arena_printf(l->a, "%.200s, %.200s%.400s", operation,
 					      text_get(cause, is_request ? "request" : "response"),
 					      text_get(cause, "schema"));
@@ -328,7 +330,7 @@ static struct lesson *lesson_new(
 	if (is_known) {
 		struct vec only_correction = { .at = (void *[]){ &c }, .n = 1 };
 
-		c.path = site_path(l->a, l->model->reader.root, c.at);
+		c.path = site_path(&l->model->reader, c.at);
 		lesson->note.actions = corrections_write(l->resources, &only_correction);
 	} else if (op) {
 		proposal_admit(&l->model->reader, op, &s, cause, &lesson->note);

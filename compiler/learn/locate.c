@@ -240,33 +240,43 @@ static bool name_is_plain(const char *name)
 	return *name && !isdigit((unsigned char)*name);
 }
 
-/* Returns the JSONPath segments from `from` to v, or NULL if v is not below it. */
-static const char *segments_find(struct arena *a, const struct json *from, const struct json *v)
+void site_index(const struct reader *r, const struct json *parent)
+{
+	json_foreach (v, parent) {
+		const uintptr_t address = (uintptr_t)v;
+
+		if (!json_is_object(v) && !json_is_array(v))
+			continue;
+		map_set(r->a, r->parents, MAP_KEY(address), (void *)(uintptr_t)parent);
+		site_index(r, v);
+	}
+}
+
+static const char *segment_text(struct arena *a, const struct json *parent, const struct json *v)
 {
 	size_t i = 0;
 
-	if (from == v)
-		return "";
-	json_foreach (m, from) {
-		const char *rest = segments_find(a, m, v);
-
-		/* Select parameters by name, because a generator may change their order. */
-		if (rest && json_is_array(from) && json_get_str(m, "name") && json_get_str(m, "in"))
-			return arena_printf(a, "[?@.name == %s && @.in == %s]%s",
-				site_quote(a, json_get_str(m, "name")),
-				site_quote(a, json_get_str(m, "in")), rest);
-		if (rest && json_is_array(from))
-			return arena_printf(a, "[%zu]%s", i, rest);
-		if (rest && name_is_plain(json_key(m)))
-			return arena_printf(a, ".%s%s", json_key(m), rest);
-		if (rest)
-			return arena_printf(a, "[%s]%s", site_quote(a, json_key(m)), rest);
+	if (!json_is_array(parent))
+		return name_is_plain(json_key(v))
+			       ? arena_printf(a, ".%s", json_key(v))
+			       : arena_printf(a, "[%s]", site_quote(a, json_key(v)));
+	/* Select parameters by name, because a generator may change their order. */
+	if (json_get_str(v, "name") && json_get_str(v, "in"))
+		return arena_printf(a, "[?@.name == %s && @.in == %s]",
+			site_quote(a, json_get_str(v, "name")),
+			site_quote(a, json_get_str(v, "in")));
+	for (const struct json *other = json_first(parent); other && other != v;
+		other = json_next(other))
 		i++;
-	}
-	return NULL;
+	return arena_printf(a, "[%zu]", i);
 }
 
-const char *site_path(struct arena *a, const struct json *root, const struct json *v)
+const char *site_path(const struct reader *r, const struct json *v)
 {
-	return arena_printf(a, "$%s", text_or_empty(segments_find(a, root, v)));
+	const uintptr_t address = (uintptr_t)v;
+	const struct json *parent = map_get(r->parents, MAP_KEY(address));
+
+	return parent ? arena_printf(
+				r->a, "%s%s", site_path(r, parent), segment_text(r->a, parent, v))
+		      : "$";
 }

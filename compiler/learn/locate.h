@@ -36,8 +36,12 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 /* Returns the requestBody or Swagger 2's body parameter, or NULL if there is none. */
 const struct json *site_request(struct reader *r, const struct model_operation *op);
 
-/* Returns the JSONPath of a value of the document. */
-const char *site_path(struct arena *a, const struct json *root, const struct json *v);
+/* Adds the objects and lists below `parent` to r->parents. Call it for the root, and again for a
+ * value that has gained members. */
+void site_index(const struct reader *r, const struct json *parent);
+
+/* Returns the JSONPath of an object or list of the document. */
+const char *site_path(const struct reader *r, const struct json *v);
 
 /* Quotes a text as a JSONPath string literal. */
 const char *site_quote(struct arena *a, const char *text);

@@ -13,7 +13,7 @@
 struct json *proposal_update(
 	const struct reader *r, const struct json *at, const struct json *update)
 {
-	return json_format(r->a, "{'target':%s,'update':%j}", site_path(r->a, r->root, at), update);
+	return json_format(r->a, "{'target':%s,'update':%j}", site_path(r, at), update);
 }
 
 /* Returns an action that adds a media type to the operation's request body. */
@@ -86,8 +86,7 @@ static struct json *keyword_relax(
 	/* Search a leaf with "..", because an earlier action may have moved the keyword into an
 	 * anyOf. */
 	return json_format(r->a, "{'target':%s,'remove':true}",
-		arena_printf(r->a, "%s%s%s", site_path(r->a, r->root, schema), is_leaf ? ".." : ".",
-			keyword));
+		arena_printf(r->a, "%s%s%s", site_path(r, schema), is_leaf ? ".." : ".", keyword));
 }
 
 void proposal_admit(struct reader *r, const struct model_operation *op, const struct site *s,

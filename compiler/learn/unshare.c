@@ -38,7 +38,7 @@ static bool reference_replace(const struct resources *all, const struct json *re
 
 	if (!json_is_object(target) || schema_has_identity(target))
 		return false;
-	const char *path = site_path(a, r->root, alias);
+	const char *path = site_path(r, alias);
 	const struct json *former = json_dup(a, alias);
 	const struct json *copy = json_dup(a, target);
 
@@ -54,9 +54,10 @@ static bool reference_replace(const struct resources *all, const struct json *re
 		json_remove(alias, json_key(v));
 	}
 	json_add(actions, json_format(a, "{'target':%s,'description':%s,'copy':%s}", path,
-				  description, site_path(a, r->root, target)));
+				  description, site_path(r, target)));
 	json_foreach (v, copy)
 		json_set(a, alias, json_key(v), json_dup(a, v));
+	site_index(r, alias);
 	return true;
 }
 

@@ -13,6 +13,7 @@
 #include "lib/base/attr.h"
 
 struct json;
+struct map;
 struct reference_index;
 struct yaml_lines;
 
@@ -25,6 +26,7 @@ struct reader {
 	const struct yaml_lines *lines;
 	struct reference_index *index; /* see reference.h; NULL until it is needed */
 	size_t n_ignored_guards;       /* see field_report_ignored in spelling.h */
+	struct map *parents;	       /* see learn/locate.h; only learn sets it */
 	bool swagger2;
 	bool only_warns;	   /* errors count as warnings */
 	bool is_accepted_revision; /* as in struct toolkit_inputs */
