@@ -38,6 +38,17 @@ prepare() {
 	deploy/local/images.sh envoy envoy-gateway
 }
 
+# Each part prints its table, even if an earlier one has missed a goal.
+growth_measure() {
+	local status=0
+	bench/growth/commands.py build/release || status=1
+	echo
+	bench/control-plane/alone.sh growth || status=1
+	echo
+	make --no-print-directory -s build/release/bench/past && bench/growth/run.py build/release || status=1
+	return "$status"
+}
+
 section_measure() {
 	case $1 in
 	proxies) bench/gateway/peers.sh ${OLD:+--old "$OLD/build/amd64/release"} ;;
@@ -48,7 +59,7 @@ section_measure() {
 	members) bench/gateway/instructions.py build/release --members 60 ;;
 	routes) bench/gateway/routes.py build/release ${OLD:+--old "$OLD/build/release"} ;;
 	services) bench/gateway/services.py build/release ${OLD:+"$OLD/build/release"} ;;
-	growth) make --no-print-directory -s build/release/bench/past && bench/growth/run.py build/release ;;
+	growth) growth_measure ;;
 	idle) /usr/bin/python3 bench/gateway/idle.py "$OLD" ;;
 	kaniko) cluster_start && bench/control-plane/kaniko.sh "docker://$(sed -n 's/^gateway=//p' build/release/images.env)" ${OLD:+"$OLD"} . ;;
 	builders) cluster_start && bench/control-plane/builders.sh ;;

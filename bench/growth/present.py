@@ -88,6 +88,9 @@ class Present:
             action(c)
         return (self.service.cpu_ms() - before) / len(customers)
 
+    def list_cpu_ms(self, path: str, samples: int) -> float:
+        return self.cpu_ms(lambda _: self.send(PUBLISHER, path), self.history.customers[:samples])
+
     def rush(self, customers: list[Customer]) -> None:
         """At one moment, these customers revoke their keys, and others request two bills, the page Customers and a token."""
         actions: list[Callable[..., Any]] = [functools.partial(self.key_revoke, c) for c in customers]

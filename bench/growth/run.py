@@ -19,6 +19,7 @@ import yaml
 
 sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ("bench/control-plane", "tests/access")]
 from ageing import Customer, History
+from costs import MAX_GROWTH
 from kube import Kube, conditions
 from present import Present
 from programs import CGROUPS, TREE, Programs, wait
@@ -41,6 +42,14 @@ SIZES = {
 }
 AT_ONCE = 100
 MAX_DELAY_S, MAX_CPU_GROWTH = 5, 3
+LISTS = {
+    "/api/portal/v1/apis": "the catalog",
+    "/api/portal/v1/managed-apis": "a publisher's APIs",
+    "/api/portal/v1/requests": "the open requests",
+    "/api/portal/v1/subscriptions.csv": "the export of subscriptions",
+    "/api/am/publisher/v1/apis": "`apictl list apis`",
+    "/api/am/store/v1/applications": "a list of applications",
+}
 ROWS = {
     "revoked": ("Keys that were revoked", "{:,}"),
     "admitted": ("Wrong admissions", "{:,}"),
@@ -55,6 +64,7 @@ ROWS = {
     "token_ms": ("CPU time of a token", "{:.1f} ms"),
     "customers_ms": ("CPU time of a page with 50 customers", "{:.1f} ms"),
     "subscribers_ms": ("CPU time of a page with 50 subscribers", "{:.1f} ms"),
+    **{path: (f"CPU time of {title}", "{:.1f} ms") for path, title in LISTS.items()},
     "revocation_ms": ("CPU time of a revocation, including the new live list", "{:.0f} ms"),
     "list_kb": ("Size of the live list", "{:,.0f} kB"),
 }
@@ -100,6 +110,8 @@ def present_measure(present: Present, visitors: list[Customer], samples: int) ->
             "customers_ms": present.cpu_ms(lambda _: present.customers_read(), visitors[: 5 * samples]),
             "subscribers_ms": present.cpu_ms(lambda _: present.subscribers_read(), visitors[: 5 * samples]),
         }
+        for path in LISTS:
+            results[path] = present.list_cpu_ms(path, samples)
         present.rush(visitors[:AT_ONCE])
         results["revocation_ms"] = present.cpu_ms(
             lambda c: delays.append(present.refusal_delay_s(c)), visitors[AT_ONCE:]
@@ -169,6 +181,7 @@ def goals_missed(results: dict[str, Results]) -> list[str]:
             goals |= {
                 row: MAX_CPU_GROWTH * results["ordinary"][row] for row in ("token_ms", "customers_ms", "subscribers_ms")
             }
+            goals |= {path: MAX_GROWTH * results["ordinary"][path] for path in LISTS}
         missed += [
             f"{name}: {ROWS[row][0]}: the goal is {ROWS[row][1].format(goal)}"
             for row, goal in goals.items()

@@ -20,7 +20,7 @@ cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptab
 tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema python3-jwt)
 development=(
 	clang clang-format clang-tidy llvm libclang-rt-dev shellcheck
-	libcjose-dev libjansson-dev valgrind wrk nghttp2-client libnghttp2-dev python3-venv
+	libcjose-dev libjansson-dev valgrind time wrk nghttp2-client libnghttp2-dev python3-venv
 )
 # Docker's own package has both programs, and conflicts with Debian's.
 for program in containerd runc; do command -v "$program" >/dev/null || cluster+=("$program"); done
