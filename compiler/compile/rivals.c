@@ -215,7 +215,7 @@ static size_t routes_mark_moved(struct search *s)
  * at the backend's path to which the next wider route would have sent its calls. */
 static void closed_routes_add(struct search *s, struct model *m)
 {
-	const struct path_index index = path_index_build(m);
+	const struct path_index index = path_index_build(s->a, m);
 	const struct vec pairs = wider_pairs(m, &index);
 
 	vec_foreach (const struct wider_pair *, pair, &pairs) {

@@ -42,9 +42,8 @@ static void node_add(struct arena *a, struct path_node *node, struct indexed_pat
 	vec_add(a, left.n > 0 ? &node->wildcards : &node->ending, p);
 }
 
-struct path_index path_index_build(const struct model *m)
+struct path_index path_index_build(struct arena *a, const struct model *m)
 {
-	struct arena *a = m->reader.a;
 	struct path_index index = { a, .root = arena_alloc(a, sizeof(*index.root)) };
 
 	vec_foreach (const struct model_path *, p, &m->paths) {

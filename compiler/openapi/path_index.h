@@ -17,7 +17,7 @@ struct path_index {
 	struct path_node *root;
 };
 
-struct path_index path_index_build(const struct model *m);
+struct path_index path_index_build(struct arena *a, const struct model *m);
 
 /* Returns the paths (struct indexed_path *) that overlap a template in lower case, in the model's
  * order. */

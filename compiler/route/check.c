@@ -170,7 +170,8 @@ static void patterns_check(struct model *m, const struct path_index *index)
 
 static void model_check(struct model *m)
 {
-	const struct path_index index = path_index_build(m);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct path_index index = path_index_build(scratch, m);
 	const size_t errors = m->reader.diagnostics->errors;
 
 	vec_foreach (const struct indexed_path *, own, &index.paths)

@@ -173,7 +173,8 @@ void routes_put(struct model *m, struct contract_api *api)
 {
 	if (m->routes.n == 0)
 		return;
-	const struct path_index index = path_index_build(m);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct path_index index = path_index_build(scratch, m);
 
 	api->keeps_slashes_from_services = slashes_are_kept_from_services(m);
 	vec_foreach (const struct model_path *, p, &m->paths) {
