@@ -25,6 +25,14 @@ static const char *replicas(struct arena *a, const struct json *spec)
 	return arena_printf(a, "%lld", (long long)json_get_int(spec, "replicas", 0));
 }
 
+/* An API whose route was refused has no endpoint, but still serves inside the cluster. */
+static const char *address(const struct json *status)
+{
+	const char *endpoint = json_get_str(status, "endpoint"), *url = json_get_str(status, "url");
+
+	return url && str_eq(endpoint, "<pending>") ? url : endpoint;
+}
+
 static void add_row(struct cli *cli, struct table *t, const struct json *api, bool with_namespace)
 {
 	const struct json *ready = api_condition(api, COND_READY);
@@ -35,14 +43,14 @@ static void add_row(struct cli *cli, struct table *t, const struct json *api, bo
 	table_add(cli->arena, t, ref.name);
 	table_add(cli->arena, t, ready ? json_get_str(ready, "status") : "Unknown");
 	table_add(cli->arena, t, json_get_str(ready, "reason"));
-	table_add(cli->arena, t, json_get_str(json_get(api, "status"), "url"));
+	table_add(cli->arena, t, address(json_get(api, "status")));
 	table_add(cli->arena, t, replicas(cli->arena, json_get(api, "spec")));
 	table_add(cli->arena, t, age(cli, api));
 }
 
 static void print_apis(struct cli *cli, const struct vec *apis, bool with_namespace)
 {
-	static const char *const titles[] = { "NAMESPACE", "NAME", "READY", "REASON", "URL",
+	static const char *const titles[] = { "NAMESPACE", "NAME", "READY", "REASON", "ENDPOINT",
 		"REPLICAS", "AGE" };
 	struct table t = { .columns = ARRAY_LEN(titles) - !with_namespace };
 

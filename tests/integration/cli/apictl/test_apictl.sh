@@ -142,10 +142,10 @@ test_get_prints_a_table() {
 	new_namespace table
 	expect 'No resources found in table namespace.' "$apictl" get apis
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
-	k patch api store --subresource=status --type=merge -p '{"status": {"url": "https://shop.example/store", "conditions": [
+	k patch api store --subresource=status --type=merge -p '{"status": {"endpoint": "172.30.1.10", "conditions": [
 		{"type": "Ready", "status": "False", "reason": "BuildRunning", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}'
-	same 'NAME READY REASON URL REPLICAS AGE
-store False BuildRunning https://shop.example/store 1' "$("$apictl" get apis | sed -E 's/ +/ /g; s/ [0-9]+s$//')"
+	same 'NAME READY REASON ENDPOINT REPLICAS AGE
+store False BuildRunning 172.30.1.10 1' "$("$apictl" get apis | sed -E 's/ +/ /g; s/ [0-9]+s$//')"
 	"$apictl" get apis -A | grep >/dev/null '^NAMESPACE  *NAME '
 	"$apictl" get api store
 	expect_failure 1 'Error from server (NotFound): apis.wso2.com "nobody" not found' "$apictl" get api nobody

@@ -280,15 +280,15 @@ static void get_prints_a_table_sorted_by_name(void **state)
 	struct fixture *f = *state;
 	struct args args = { 0 };
 
-	put_api(f, "shop", "pets", "{}");
+	put_api(f, "shop", "pets", "{'endpoint':'<pending>','url':'http://pets'}");
 	put_api(f, "shop", "books",
-		"{'url':'https://a/b','conditions':[{'type':'Accepted','status':'True','reason':'Valid'},"
+		"{'endpoint':'172.30.1.10','conditions':[{'type':'Accepted','status':'True','reason':'Valid'},"
 		"{'type':'Ready','status':'True','reason':'Applied'}]}");
 	put_api(f, "other", "store", "{}");
 	assert_true(run(f, get_run, &args));
-	assert_string_equal(f->output, "NAME    READY     REASON    URL           REPLICAS   AGE\n"
-				       "books   True      Applied   https://a/b   2          5m\n"
-				       "pets    Unknown   <none>    <none>        2          5m\n");
+	assert_string_equal(f->output, "NAME    READY     REASON    ENDPOINT      REPLICAS   AGE\n"
+				       "books   True      Applied   172.30.1.10   2          5m\n"
+				       "pets    Unknown   <none>    http://pets   2          5m\n");
 	args.all_namespaces = true;
 	assert_true(run(f, get_run, &args));
 	assert_non_null(strstr(f->output, "NAMESPACE   NAME "));
