@@ -344,6 +344,9 @@ void security_edits_warn(
 bool security_edits_know_field(const char *field)
 {
 	static const char consumer[] = "consumers[].";
+	/* These are compared without a table, except for a plan, which locks nobody out. */
+	static const char *const others[] = { "type", "deny[].claim", "deny[].values",
+		"consumers[].name", "consumers[].plan" };
 
 	for (size_t i = 0; i < ARRAY_LEN(entry_rules); i++)
 		for (size_t k = 0; k < ARRAY_LEN(entry_rules[i].fields); k++)
@@ -352,6 +355,5 @@ bool security_edits_know_field(const char *field)
 	for (size_t i = 0; str_starts(field, consumer) && i < ARRAY_LEN(consumer_rules); i++)
 		if (str_eq(consumer_rules[i].field, field + strlen(consumer)))
 			return true;
-	return str_eq(field, "type") || str_eq(field, "consumers[].name") ||
-	       str_eq(field, "deny[].claim") || str_eq(field, "deny[].values");
+	return str_is_among(field, others, ARRAY_LEN(others));
 }
