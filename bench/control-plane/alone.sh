@@ -45,5 +45,5 @@ done
 disown -a # those that are killed need no mention
 script=alone.py
 [[ ${1:-} != size ]] || script=size.py
-[[ ${1:-} != growth ]] || script=../growth/cluster.py
+[[ ${1:-} != growth ]] || script=../growth/edits.py
 PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"
