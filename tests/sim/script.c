@@ -138,7 +138,8 @@ static void put_configuration(struct user *u, bool good)
 		json_prune(json_format(u->arena,
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'controller-config',"
 			"'namespace':'" SYSTEM_NS
-			"'},'data':{'operatorMode':'default','dockerRegistry':%s,'buildNamespace':%s,'builder':%s}}",
+			"'},'data':{'operatorMode':'default','trustSampleCertificate':'true',"
+			"'dockerRegistry':%s,'buildNamespace':%s,'builder':%s}}",
 			good ? "http://registry:5000/gateways" : "", script_build_namespace(u),
 			u->sim->script % 5 == 2 ? "direct" : NULL)));
 }

@@ -49,11 +49,8 @@ def an_open_operations_response_to_an_api_key_is_not_cached(world, _):
     path = "/a" + say("hello", "Cache-Control:max-age=60")
     for place, key in (("header", {"Shop-Key": "sk-ann"}), ("cookie", {"Cookie": "Shop-Key=sk-ann"})):
         with running(keyed(world, place, CACHED)) as gateway:
-            assert ["Age" in call(gateway, path, headers).headers for headers in (key, {"Cookie": "a=1"}, {})] == [
-                False,
-                False,
-                True,
-            ], place
+            hits = ["Age" in call(gateway, path, headers).headers for headers in (key, {}, {})]
+            assert hits == [False, False, True], place
 
 
 @pytest.mark.story

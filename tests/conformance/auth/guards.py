@@ -44,8 +44,8 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
   /v/open/**: {get: {}}
   /v/open/x: {get: {}}
   /s/{id}: {get: {<<: *closed, security: [staff: [read]]}}
-  /s/wider: {get: {<<: *closed, security: [partner: [], staff: [admin, read]]}}
-  /s/both: {get: {<<: *closed, security: [staff: [admin, read]], x-wso2-scopes: all}}
+  /s/wider: {get: {<<: *closed, security: [partner: [], staff: [admin, read]], x-wso2-scopes: any}}
+  /s/both: {get: {<<: *closed, security: [staff: [admin, read]]}}
   /s/other: {get: {<<: *closed, security: [partner: [read]]}}
   /s/keyed: {get: {<<: *closed, security: [{staff: [read], keys: []}]}}""",
         policies={"resourcePolicies": [{"few": daily(1)}]},
@@ -88,6 +88,7 @@ paths:
   /teams/{id}/keys: {get: *closed}
   /files/*: {get: {}}
   /files/{id}/keys: {get: *closed}""",
+        api={"operations": [{"match": "GET /users/*", "open": True}]},
     )
     refused = "/users/me%3Bx /teams/%3Bx%2Fkeys /files/%3Bx%2Fkeys /files/%3b%2F%2FKeys /files/%3Bx%2Fkeys.json"
     passed = "/users/me%3Bx/y /teams/a%3Bb /teams/%3Bx%2Fpublic /files/%3Bx%2Fpublic"

@@ -91,7 +91,7 @@ def a_shared_key_accepts_only_its_own_tokens(world, _):
     shop = Shop(
         world,
         {
-            "login": {"securityConfig": [entry("NEW"), entry("BINARY")]},
+            "login": {"securityConfig": [entry("NEW", audience="*"), entry("BINARY")]},
             "staff": entry("STAFF", issuer="office", audience="shop"),
         },
         operations=[{"match": "GET /staff", "security": ["staff"]}],

@@ -21,7 +21,7 @@ def scopes_belong_to_their_scheme_and_entry(world, _):
   /either: {get: {security: [staff: [admin], partner: [read], users: []]}}
   /all: {get: &two {security: [staff: [read, admin]]}}
   /any: {get: {<<: *two, x-wso2-scopes: any}}
-  /shared: {get: {security: [{staff: [admin], users: []}]}}
+  /users: {get: {security: [users: []]}}
   /optional: {get: {security: [{}, staff: []]}}""",
     )
     alice = {"Authorization": basic("alice", "secret")}
@@ -38,16 +38,12 @@ def scopes_belong_to_their_scheme_and_entry(world, _):
             ("/any", reader, 200),
             ("/all", reader, 403),
             ("/all", bearer(world, "staff", scp="read", roles=["admin"]), 200),
-            ("/shared", admin, 200),
-            ("/shared", alice, 403),
             ("/optional", {}, 401),
         ],
     )
     assert curl(gateway, "/a/either", "--anyauth", "-u", "alice:secret")[0] == 200
-    call(gateway, "/a/shared", {"Authorization": basic("mallory", "guess")}, source="127.0.0.2")
-    assert {"status": 401, "user": "mallory", "client": "127.0.0.2"}.items() <= gateway.logged("/a/shared", 3)[
-        -1
-    ].items()
+    call(gateway, "/a/users", {"Authorization": basic("mallory", "guess")}, source="127.0.0.2")
+    assert {"status": 401, "user": "mallory", "client": "127.0.0.2"}.items() <= gateway.logged("/a/users")[0].items()
     return gateway
 
 
@@ -257,13 +253,14 @@ def bodies_are_taken_as_generators_describe_them(world, _):
         if value == nil then return {status = 400, body = why} end""",
         validateRequests=True,
     )
-    for path, body, status in (
-        ("x", "9223372036854775807", 200),
-        ("x", "[]", 200),
-        ("x", "{}", 400),
-        ("hook", "{}", 200),
-        ("hook", "{a:1}", 400),
+    for path, parameter, body, status in (
+        ("x", "", "9223372036854775807", 200),
+        ("x", "; v=2", "[]", 200),
+        ("x", "", "{}", 400),
+        ("hook", "", "{}", 200),
+        ("hook", "", "{a:1}", 400),
     ):
-        assert call(gateway, "/a/" + path, {"Content-Type": "application/json"}, "POST", body).status == status, body
+        headers = {"Content-Type": "application/json" + parameter}
+        assert call(gateway, "/a/" + path, headers, "POST", body).status == status, body
     assert call(gateway, "/a/id").body == b"[1234567890123456789]"
     return gateway

@@ -39,7 +39,7 @@ def logins(world):
         "default-security-jwt": (
             {},
             {"Authorization": "Bearer " + world.tokens.get("")},
-            json.dumps({"type": "jwt", "entries": []} | denying),
+            json.dumps({"type": "jwt"} | denying),
         ),
     }
 

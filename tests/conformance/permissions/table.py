@@ -40,7 +40,7 @@ GUARDS = {
 # The extensions at the root of a document. Each mode is a version of the API.
 MODES = {
     "plain": {},
-    "guests": {"x-wso2-disable-security": True},
+    "guests": {},
     "certificate-too": {"x-wso2-mutual-ssl": "mandatory"},
     "certificate-suffices": {"x-wso2-mutual-ssl": "mandatory", "x-wso2-application-security": {"optional": True}},
     "other-addresses": {"x-apim-source-ranges": {"allow": ["192.0.2.0/24"]}},
@@ -56,7 +56,7 @@ MODES |= {
     "opa-not-skipped": MODES["service-denies"],
 }
 # The extensions that a mode adds to each operation.
-MODE_RULES = {"guests": {"x-apim-identify-callers": True}}
+MODE_RULES = {"guests": {"x-wso2-disable-security": True, "x-apim-identify-callers": True}}
 MODE_RULES |= dict.fromkeys(["session", "no-session", "no-service"], {"x-apim-sign-in": True})
 MODE_RULES |= dict.fromkeys(["service-skipped", "opa-not-skipped"], {"x-apim-sign-in": False})
 SCHEMES = {

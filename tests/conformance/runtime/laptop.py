@@ -13,6 +13,7 @@ import pytest
 
 from support import algorithms
 from support.backend import Backend
+from support.calls import call
 from support.consumers import ask_for_key
 from support.jwks import Issuer, token
 from support.laptop import ALICE, SECURITIES, launch, printed, save, serve, without_cluster
@@ -69,23 +70,6 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
     )
     folder = world.folder / "readme"
     folder.mkdir()
-    (folder / "openapi.json").write_text(
-        json.dumps(
-            {
-                "openapi": "3.1.0",
-                "info": {"title": "FastAPI", "version": "0.1.0"},
-                "paths": {
-                    "/items/{id}": {
-                        "get": {
-                            "parameters": [
-                                {"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}
-                            ]
-                        }
-                    }
-                },
-            }
-        )
-    )
     with running(Issuer()) as issuer, running(Backend()) as web:
         name = f"http://127.0.0.1:{issuer.port}"
         issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
@@ -94,6 +78,8 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
             ("https://login.example/realms/shop", name),
             ("http://orders-app:8000", "http://orders.shop:8000"),
             ("http://web:3000", f"http://127.0.0.1:{web.port}"),
+            ("http://products", f"http://127.0.0.1:{web.port}"),
+            ("HASH", hashlib.sha256(b"key of acme").hexdigest()),
         ):
             assert theirs in example
             example = example.replace(theirs, ours)
@@ -111,12 +97,13 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
             ("/api/orders", "other"),
             ("/api/orders", "orders"),
         )
-        assert [status(gateway, *call) for call in calls] == [200, 200, 401, 401, 200]
+        assert [status(gateway, *row) for row in calls] == [200, 200, 401, 401, 200]
         assert web.requests == 1
         gateway.stop()
-        gateway = serve(world, folder, "--api", "orders")
-        calls = ("7", "orders"), ("seven", "orders"), ("7", "other")
-        assert [status(gateway, f"/orders/v1/items/{item}", audience) for item, audience in calls] == [200, 400, 401]
+        gateway = serve(world, folder, "--api", "catalog")
+        keys = "another key", *["key of acme"] * 4
+        statuses = [call(gateway, "/catalog/v1/products/7", {"apikey": key}).status for key in keys]
+        assert statuses == [401, 200, 200, 200, 429]
         gateway.stop()
 
 

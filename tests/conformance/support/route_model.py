@@ -95,6 +95,8 @@ class Route:
         if any(self.fields.get(field) for field in CREDENTIALS):
             for_all.pop("open", None)
         all_fields = for_all | self.fields | self.named(method)
+        if self.prefixed.get("scopes") and "open" not in self.named(method):
+            all_fields.pop("open", None)
         found = ranges_of(all_fields)
         found |= {name for name in ("hidden", "respond") if (self.fields | for_all | self.named(method)).get(name)}
         if not all_fields.get("open"):

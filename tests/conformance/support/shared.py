@@ -20,7 +20,7 @@ from support.edits import document, quota
 from support.pod import jwt
 from support.world import PATIENCE, credentials_of, get, proc_read, wait
 
-NO_DENY_LIST = json.dumps({"type": "jwt", "entries": []})
+NO_DENY_LIST = json.dumps({"type": "jwt"})
 CANDIDATE_FILES = {
     "conf": "candidate",
     "revision": "candidate.revision",

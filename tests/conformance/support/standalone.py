@@ -19,7 +19,7 @@ def built(world, name):
     pem = "".join(f"              {line}\n" for line in world.tokens.pem.splitlines())
     (world.folder / f"{name}.conf").write_text(
         "securities:\n  - name: default-security-jwt\n    type: JWT\n    issuers:\n"
-        f"      - issuer: https://issuer.test/token\n        keys:\n          - pem: |\n{pem}"
+        f"      - issuer: https://issuer.test/token\n        audience: http://gateway.test\n        keys:\n          - pem: |\n{pem}"
     )
     done = subprocess.run(
         [world.build / "bin/toolkit", "build", documents, out, "--conf", world.folder / f"{name}.conf"],

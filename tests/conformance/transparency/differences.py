@@ -98,6 +98,9 @@ def redirects_map(call, outcome):
     for name in "location", "link":
         if call.backend_url in call.response.get(name):
             outcome.response.set(name, call.response.get(name).replace(call.backend_url, ""))
+    insecure = f"http://{call.request.get('host')}/"
+    if call.scheme == "https" and call.response.get("location").startswith(insecure):
+        outcome.response.set("location", call.response.get("location").replace(insecure, "/"))
 
 
 def error_replace(call, outcome):

@@ -103,6 +103,7 @@ static const char *const edits[][3] = {
 
 static struct served *with_all_inputs(struct arena *a)
 {
+	static const char hook[] = "x-apim-request-hook: a.lua";
 	const char *pem = test_file(a, "tests/data/wso2am300.pem", NULL);
 	struct served *s = served_new(a);
 	char *certificate, *key;
@@ -123,10 +124,10 @@ static struct served *with_all_inputs(struct arena *a)
 			a, "'data':{'certificate.crt':'%s'}", base64_encode(a, pem, strlen(pem))));
 	served_put(s, "ConfigMap", "other",
 		arena_printf(a, "'data':{'b.yaml':%s}",
-			json_text(a, json_string(a, served_text(s, "v2", "")))));
+			json_text(a, json_string(a, served_text(s, "v2", hook)))));
 	served_put(s, "ConfigMap", "store-fetched",
 		arena_printf(a, "'data':{'openapi.json':%s}",
-			json_text(a, json_string(a, served_text(s, "v3", "")))));
+			json_text(a, json_string(a, served_text(s, "v3", hook)))));
 	served_put(s, "ConfigMap", "fixes",
 		"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: $.paths, update: {/new: {get: {}}}}]}'}");
 	served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'local a = 1'}");

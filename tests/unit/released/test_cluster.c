@@ -153,6 +153,37 @@ static void history_is_kept(struct sim *s, const struct json *was, const struct 
 	}
 }
 
+/* Returns a Security's file without what withdraws an issuer or a certificate. Each key gains the
+ * name of its Secret, and the gateway's copy gains the entries, which released pods ignore. */
+static const struct json *policy_without_additions(
+	struct arena *a, const struct json *entry, bool had_entries)
+{
+	size_t n = 0;
+	const char *text = base64_decode(a, json_str(entry), strlen(json_str(entry)), &n);
+	struct err ignored;
+	struct json *policy = json_parse(a, text, n, &ignored);
+
+	assert_non_null(policy);
+	if (!had_entries)
+		json_remove(policy, "entries");
+	json_foreach (issuer, json_get(policy, "entries"))
+		json_foreach (key, json_get(issuer, "keys"))
+			json_remove((struct json *)(uintptr_t)key, "secret");
+	return policy;
+}
+
+static void entry_is_kept(struct sim *s, struct ref ref, const struct json *was)
+{
+	const char *key = json_key(was);
+	const struct json *is = entry_find(s, ref, key);
+
+	if (ref.kind == KIND_SECRET && str_ends(key, ".json") && is && !json_equal(was, is)) {
+		was = policy_without_additions(s->arena, was, true);
+		is = policy_without_additions(s->arena, is, json_get(was, "entries") != NULL);
+	}
+	is_the_same(s, ref, key, was, is);
+}
+
 /* Each API is reached as before, and lets in the same callers. An image names the operator's
  * version, so each is built and rolled out once. */
 static void gateways_are_taken_over(struct sim *s, const struct json *file)
@@ -175,8 +206,7 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 		if ((ref.kind == KIND_SECRET && !secret_is_rewritten(ref.name)) ||
 			str_ends(ref.name, "-fetched"))
 			json_foreach (entry, json_get(was, "data"))
-				is_the_same(s, ref, json_key(entry), entry,
-					entry_find(s, ref, json_key(entry)));
+				entry_is_kept(s, ref, entry);
 	}
 	assert_true(builds(s) <= s->store.slots[KIND_API].n);
 }
@@ -307,11 +337,15 @@ static bool is_first_about_its_object(const struct json *message)
 	return false;
 }
 
-/* The report about the configuration changes, because verifyHostname has a new default. */
-static bool wake_is_for_the_report(const struct json *wake)
+/* The report about the configuration changes, because verifyHostname has a new default, and so do
+ * compiled Securities (see policy_without_additions). */
+static bool wake_is_expected(const struct json *wake)
 {
-	return json_len(json_get(wake, "moved")) == 1 &&
-	       str_eq(json_get_str(wake, "cause"), "ConfigMap operator-status changed");
+	json_foreach (ref, json_get(wake, "moved"))
+		if (!str_ends(json_str(ref), "/operator-status\"") &&
+			!str_ends(json_str(ref), "-security\""))
+			return false;
+	return true;
 }
 
 /* The watcher understands what statuses recorded of inputs and children: an API is woken because of
@@ -326,8 +360,7 @@ static void nothing_differs_from_what_statuses_record(void **state)
 	json_foreach (m, recording.messages)
 		if (is_first_about_its_object(m) &&
 			!str_starts(json_get_str(m, "subject"), "job.") &&
-			json_len(json_path(m, "wake", "moved", NULL)) > 0 &&
-			!wake_is_for_the_report(json_get(m, "wake")))
+			!wake_is_expected(json_get(m, "wake")))
 			fail_msg("%s: %s", json_get_str(m, "subject"),
 				json_get_str(json_get(m, "wake"), "cause"));
 }

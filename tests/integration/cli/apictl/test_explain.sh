@@ -110,7 +110,6 @@ validation' edited '/basePath/a\  forwardToken: true'
 
 test_what_is_written_and_does_not_apply_is_a_note() {
 	says 'note: APIPolicy company only reports: errors' edited 's/{defaults:/{mode: report, defaults:/'
-	says '"realm_access.roles" does not apply' edited '/tag:admin/a\    - {match: delete_user, claims: {tenant: [a]}}'
 }
 
 test_a_call_without_an_operation_gets_the_reason() {

@@ -153,7 +153,7 @@ static void a_rollback_expects_the_bundle_that_the_history_records(void **state 
 	assert_string_equal(json_get_str(gateway_of(s), "image"), "g:1");
 	served_assert_has(s, init_of(s, PINNED_CONTAINER), json_get_str(first, "digest"));
 
-	served_spec(s, "{'rollbackTo':''}");
+	served_spec(s, "{'rollbackTo':'','definition':{'hooks':[]}}");
 	served_settle(s);
 	served_assert_lacks(s, served_template(s), "apim-documents");
 }

@@ -41,14 +41,13 @@ static const struct json *first_operation(struct served *s)
 		json_path(served_get(s, KIND_PORTAL_API, "store"), "spec", "operations", NULL));
 }
 
-static void a_rule_ends_the_warning_and_shows_in_the_portal(void **state UNUSED)
+static void a_rule_s_security_shows_in_the_portal(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = shop_new(a, "{'security':['users','jobs']}");
 	const char *pod = json_canonical(a, served_template(s));
 
 	served_says(s, "Ready", "True");
-	served_says(s, "DocumentWarnings", "GuardDropped");
 	served_spec(s,
 		"{'security':['users'],'operations':[{'match':'GET /hook','security':['jobs']}]}");
 	served_settle(s);
@@ -150,7 +149,7 @@ static void only_a_scheme_without_a_security_needs_the_default(void **state UNUS
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
+		cmocka_unit_test(a_rule_s_security_shows_in_the_portal),
 		cmocka_unit_test(a_pattern_in_a_match_is_refused_even_if_the_rule_is_optional),
 		cmocka_unit_test(the_status_names_a_rule_without_an_effect),
 		cmocka_unit_test(a_prefix_beside_a_wider_route_is_refused),

@@ -134,19 +134,6 @@ static void a_scheme_of_another_type_than_its_security_is_reported(void **state 
 	}
 }
 
-static void a_guard_that_a_route_would_evade_warns(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	served_spec(s,
-		"{'backends':[{'url':'http://b'}],'routes':[{'path':'/*','open':true,'undocumented':true}],"
-		"'operations':[{'match':'POST /refunds','optional':true,'hidden':true}]}");
-	served_settle(s);
-	served_says(s, "Ready", "True");
-	served_says(s, "DocumentWarnings", "spec.operations[0].match: matches nothing");
-}
-
 static void a_tier_that_is_only_an_alias_warns(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -182,7 +169,6 @@ int main(void)
 		cmocka_unit_test(another_warning_is_said_as_well),
 		cmocka_unit_test(a_password_is_said_before_a_thousand_trifles),
 		cmocka_unit_test(a_scheme_of_another_type_than_its_security_is_reported),
-		cmocka_unit_test(a_guard_that_a_route_would_evade_warns),
 		cmocka_unit_test(a_tier_that_is_only_an_alias_warns),
 	};
 

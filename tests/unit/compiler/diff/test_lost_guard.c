@@ -112,10 +112,12 @@ static void scopes_of_rules_are_compared_with_those_of_the_document(void **state
 
 	change_check(rule, "tags: [t]", "", true);
 	change_check(rule, "tags: [t]", "security: [o: [a]]", false);
-	change_check(rule, "tags: [t]", "security: [o: [a, b]]", true);
+	change_check(rule, "tags: [t]", "security: [o: [a, b]]", false);
+	change_check(rule, "tags: [t]", "security: [o: [a, b]], x-wso2-scopes: any", true);
 	change_check(rule, "tags: [t]", "security: [o: [a], o: [b]]", true);
 	change_check(rule, "security: [o: [b]]", "security: [o: [b]], tags: [t]", true);
-	change_check(rule, "security: [o: [a, b]]", "tags: [t]", false);
+	change_check(rule, "security: [o: [a, b]]", "tags: [t]", true);
+	change_check(rule, "security: [o: [a, b]], x-wso2-scopes: any", "tags: [t]", false);
 	change_check(rule, "security: [o: [b]]", "", false);
 }
 

@@ -491,7 +491,7 @@ static void the_printed_rule_combines_those_of_tags_prefixes_and_the_operation(v
 	release(ORDERS ", /refunds: {post: {operationId: new, tags: [money]}}",
 		rules("{'match':'tag:money','claims':{'team':['hr']}},"
 		      "{'match':'/refunds/*','scopes':['admin']},"
-		      "{'match':'new','claims':{'level':['high']}}"));
+		      "{'match':'new','claims':{'team':['hr'],'level':['high']}}"));
 	release(ORDERS, rules(""));
 	assert_string_equal(printed_rule(),
 		"{\"match\":\"POST /refunds\",\"optional\":true,\"scopes\":[\"admin\"],"
