@@ -6,6 +6,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -21,7 +22,7 @@ char *route_url_path(struct arena *a, const char *base_path)
 		if (strchr("/:@!$&'()*+,;=", *c))
 			str_addc(&s, *c);
 		else
-			str_add_url(&s, (const char[]){ *c, '\0' });
+			percent_add_component(&s, (const char[]){ *c, '\0' });
 	return s.ptr;
 }
 

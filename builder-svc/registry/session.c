@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/json/json.h"
 
 enum {
@@ -138,12 +139,12 @@ static const char *token_url(const struct session *s, const struct challenge *c)
 		const size_t n = strcspn(scope, " ");
 
 		str_addf(&url, "%sscope=", separator);
-		str_add_url(&url, arena_dupn(s->arena, scope, n));
+		percent_add_component(&url, arena_dupn(s->arena, scope, n));
 		scope += n + strspn(scope + n, " ");
 	}
 	if (c->service) {
 		str_add(&url, "&service=");
-		str_add_url(&url, c->service);
+		percent_add_component(&url, c->service);
 	}
 	return url.overflow ? NULL : url.ptr;
 }
@@ -163,7 +164,7 @@ static bool request_token(struct session *s, const struct challenge *c, const ch
 	 * query. */
 	str_addf(&form, "%s&client_id=builder-svc&grant_type=refresh_token&refresh_token=",
 		url + strlen(c->realm) + 1);
-	str_add_url(&form, s->login.identity_token);
+	percent_add_component(&form, s->login.identity_token);
 	return request_send(s, s->arena, (struct http_request){ .url = c->realm, .body = form.ptr },
 		NULL, NULL, ret, err);
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
@@ -40,7 +41,7 @@ static struct json *location_json(struct arena *a, const struct toolkit_diagnost
 
 	str_init(&uri, a, 3 * strlen(diagnostic_file(d)) + 1);
 	for (const char *c = diagnostic_file(d); *c && *c != '#'; c++)
-		(*c == '/' ? str_add : str_add_url)(&uri, (const char[]){ *c, '\0' });
+		(*c == '/' ? str_add : percent_add_component)(&uri, (const char[]){ *c, '\0' });
 	return json_format(a,
 		"[{'physicalLocation':{'artifactLocation':{'uri':%s},'region':{'startLine':%l}}}]",
 		uri.ptr, line_in_file(d));

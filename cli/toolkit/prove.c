@@ -11,6 +11,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 enum {
@@ -167,7 +168,7 @@ static void add_example(struct arena *a, struct str *s, const char *at, size_t n
 		size_t text = strcspn(at, "{/");
 
 		if (text > 0)
-			str_add_url(s, arena_dupn(a, at, text));
+			percent_add_component(s, arena_dupn(a, at, text));
 		at += text;
 		if (at < end && *at == '{') {
 			str_add(s, value);
@@ -191,7 +192,7 @@ static const char *example(struct arena *a, const char *base, const char *templa
 			if (n > 0 && part)
 				add_example(a, &s, p, n);
 			else if (n > 0)
-				str_add_url(&s, arena_dupn(a, p, n));
+				percent_add_component(&s, arena_dupn(a, p, n));
 			p += n;
 			if (*p == '/') {
 				str_addc(&s, '/');

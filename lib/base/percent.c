@@ -23,6 +23,11 @@ void percent_encode(struct str *s, struct span text, const char *kept)
 	str_addn(s, text.at + from, text.n - from);
 }
 
+void percent_add_component(struct str *s, const char *text)
+{
+	percent_encode(s, span_of(text), PERCENT_UNRESERVED);
+}
+
 bool percent_decode(struct arena *a, struct span text, char blank, struct span *ret)
 {
 	bool ok = true;

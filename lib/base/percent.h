@@ -14,6 +14,9 @@ struct str;
 /* Appends the text, and encodes everything but letters, digits and the characters in `kept`. */
 void percent_encode(struct str *s, struct span text, const char *kept);
 
+/* Appends the text as one path segment or query value. */
+void percent_add_component(struct str *s, const char *text);
+
 /* Decodes %XX, and turns the character `blank` into a space: pass '+' for a form, and ' ' to
  * replace nothing. Returns false if a "%" is invalid, but copies it and still sets *ret. If there
  * is nothing to decode, *ret is the text itself. */

@@ -7,7 +7,6 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/percent.h"
 
 void str_init(struct str *s, struct arena *a, size_t max_bytes)
 {
@@ -84,11 +83,6 @@ void str_addf(struct str *s, const char *fmt, ...)
 	(void)vsnprintf(s->ptr + s->len, (size_t)n + 1, fmt, ap);
 	va_end(ap);
 	s->len += (size_t)n;
-}
-
-void str_add_url(struct str *s, const char *text)
-{
-	percent_encode(s, span_of(text), PERCENT_UNRESERVED);
 }
 
 void str_add_xml(struct str *s, const char *text, size_t n)

@@ -32,10 +32,6 @@ void str_cut(struct str *s, size_t len); /* shortens to len bytes; longer than i
 void str_addc(struct str *s, char c);
 void str_addf(struct str *s, const char *fmt, ...) PRINTF_LIKE(2, 3);
 
-/* Appends text percent-encoded for one URL path segment or query value (RFC 3986: all but
- * unreserved). */
-void str_add_url(struct str *s, const char *text);
-
 /* Appends text escaped for XML. Control characters become spaces, because XML cannot represent most
  * of them. */
 void str_add_xml(struct str *s, const char *text, size_t n);

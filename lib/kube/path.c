@@ -1,6 +1,7 @@
 #include "lib/kube/path.h"
 
 #include "lib/base/err.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 enum {
@@ -34,7 +35,7 @@ static bool add_collection(struct str *s, enum kind kind, const char *ns, struct
 	str_add(s, info->api_version);
 	if (ns && !kind_is_cluster_scoped(kind)) {
 		str_add(s, "/namespaces/");
-		str_add_url(s, ns);
+		percent_add_component(s, ns);
 	}
 	str_addf(s, "/%s", info->plural);
 	return true;
@@ -64,7 +65,7 @@ bool path_object(
 		!add_collection(&s, ref.kind, ref.ns, err))
 		return false;
 	str_addc(&s, '/');
-	str_add_url(&s, ref.name);
+	percent_add_component(&s, ref.name);
 	if (subresource)
 		str_addf(&s, "/%s", subresource);
 	if (!str_ok(&s, "path", err))
@@ -87,5 +88,5 @@ void path_query(struct str *path, const char *key, const char *value)
 	if (!value)
 		return;
 	str_addf(path, "%c%s=", strchr(path->ptr, '?') ? '&' : '?', key);
-	str_add_url(path, value);
+	percent_add_component(path, value);
 }

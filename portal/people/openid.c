@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
@@ -101,7 +102,7 @@ const struct json *openid_metadata(struct txn *t, const struct provider *p)
 static void add_field(struct str *form, const char *name, const char *value)
 {
 	str_addf(form, "%s%s=", form->len > 0 ? "&" : "", name);
-	str_add_url(form, value);
+	percent_add_component(form, value);
 }
 
 static const char *encoded(struct arena *a, const char *text)
@@ -109,7 +110,7 @@ static const char *encoded(struct arena *a, const char *text)
 	struct str s;
 
 	str_init(&s, a, MAX_FORM);
-	str_add_url(&s, text);
+	percent_add_component(&s, text);
 	return s.ptr;
 }
 

@@ -5,6 +5,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/email.h"
@@ -43,7 +44,7 @@ static const char *own_url(struct txn *t, const struct provider *p)
 static void add_parameter(struct str *url, const char *name, const char *value)
 {
 	str_addf(url, "%c%s=", strchr(url->ptr, '?') ? '&' : '?', name);
-	str_add_url(url, value);
+	percent_add_component(url, value);
 }
 
 /* ---- the redirect to the provider ---- */

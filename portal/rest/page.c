@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
@@ -57,9 +58,9 @@ static const char *link_to(struct txn *t, const struct page *p, size_t offset)
 	vec_foreach (const struct web_pair *, q, &t->request->query)
 		if (!str_eq(q->name, "limit") && !str_eq(q->name, "offset")) {
 			str_addc(&url, '&');
-			str_add_url(&url, q->name);
+			percent_add_component(&url, q->name);
 			str_addc(&url, '=');
-			str_add_url(&url, q->value);
+			percent_add_component(&url, q->value);
 		}
 	return url.ptr;
 }

@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/version.h"
 #include "lib/http/http.h"
 #include "lib/http/url.h"
@@ -29,7 +30,7 @@ void query_add(struct str *path, const char *name, const char *value)
 	if (!value)
 		return;
 	str_addf(path, "%c%s=", strchr(path->ptr, '?') ? '&' : '?', name);
-	str_add_url(path, value);
+	percent_add_component(path, value);
 }
 
 /* ---- error messages ---- */
@@ -263,7 +264,7 @@ bool portal_save(struct portal *p, const struct portal_response *r, const char *
 static void form_add(struct str *form, const char *name, const char *value)
 {
 	str_addf(form, "%s%s=", form->len ? "&" : "", name);
-	str_add_url(form, value);
+	percent_add_component(form, value);
 }
 
 static bool get_token(struct portal *p, const char *client_id, const char *client_secret,

@@ -1,11 +1,10 @@
 #include "cli/apictl/top/report.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/apictl/cli/table.h"
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -73,19 +72,12 @@ static const char *text_for_terminal(struct arena *a, const char *text)
 static const char *caller_name(struct arena *a, const char *logged)
 {
 	static const char tenant[] = "@carbon.super";
-	char *name = arena_dup(a, logged);
-	size_t n = 0;
+	const size_t n = strlen(logged) - (str_ends(logged, tenant) ? strlen(tenant) : 0);
+	struct span name;
 
-	for (const char *c = logged; *c && !str_eq(c, tenant); c++)
-		if (c[0] == '%' && c[1] != '0' && isxdigit((unsigned char)c[1]) &&
-			isxdigit((unsigned char)c[2])) {
-			name[n++] = (char)strtol(arena_dupn(a, c + 1, 2), NULL, 16);
-			c += 2;
-		} else {
-			name[n++] = *c;
-		}
-	name[n] = '\0';
-	return name;
+	(void)percent_decode(a, (struct span){ logged, n }, ' ', &name);
+	/* A NUL would end the name, which could then look like another caller's. */
+	return memchr(name.at, '\0', name.n) ? logged : arena_dupn(a, name.at, name.n);
 }
 
 static const char *cell_text(struct arena *a, const struct json *row, const char *key)

@@ -2,6 +2,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -99,7 +100,7 @@ struct span introspection_question(struct arena *a, struct span token)
 
 	str_init(&s, a, 3 * token.n + 64);
 	str_add(&s, "token=");
-	str_add_url(&s, arena_dupn(a, token.at, token.n));
+	percent_add_component(&s, arena_dupn(a, token.at, token.n));
 	str_add(&s, "&token_type_hint=access_token");
 	return (struct span){ s.ptr, s.len };
 }

@@ -382,7 +382,7 @@ static void credentials_add(struct encoder *e, struct span query)
 		query = query_without(e->a, query, name);
 		str_add(e->out, e->separator);
 		e->separator = "&";
-		str_add_url(e->out, name);
+		percent_add_component(e->out, name);
 		str_addc(e->out, '=');
 		percent_encode(e->out, key, PERCENT_UNRESERVED);
 	}

@@ -7,6 +7,7 @@
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 
 enum {
@@ -113,9 +114,9 @@ static const char *headers(
 	struct str pair;
 
 	str_init(&pair, a, CREDENTIALS_MAX_BYTES);
-	str_add_url(&pair, set->username);
+	percent_add_component(&pair, set->username);
 	str_addc(&pair, ':');
-	str_add_url(&pair, set->password);
+	percent_add_component(&pair, set->password);
 	q->may_retry = !s->is_soap && !str_eq(plain, pair.ptr);
 	return arena_printf(a, "Authorization: Basic %s\r\n%s",
 		s->is_soap || q->is_plain ? base64_encode(a, plain, strlen(plain))

@@ -2,6 +2,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "tests/support/unit.h"
@@ -147,7 +148,7 @@ static void url_text_is_percent_encoded(void **state UNUSED)
 	struct str s;
 
 	str_init(&s, a, 100);
-	str_add_url(&s, "a/b?c=\xc3\xa4~.-_");
+	percent_add_component(&s, "a/b?c=\xc3\xa4~.-_");
 	assert_string_equal(s.ptr, "a%2Fb%3Fc%3D%C3%A4~.-_");
 }
 

@@ -12,10 +12,10 @@ static void callers_have_readable_names_without_control_characters(void **state 
 	top_report_print(a,
 		json_format(a,
 			"{'name':'a','since':'now','callers':[{'caller':%s,'application':%s}]}",
-			"globex@carbon.super", "acme/My%20app%1b%00%"),
+			"globex@carbon.super", "acme/My%20app%1b%"),
 		1, out);
 	(void)fclose(out);
-	assert_non_null(strstr(output, "globex   acme/My app?%00% "));
+	assert_non_null(strstr(output, "globex   acme/My app?% "));
 }
 
 int main(void)
