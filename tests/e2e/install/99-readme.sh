@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the examples of the README, and the guide that puts several APIs on one host.
+# Runs the examples of the README, and the guides that serve a partner and put several APIs on one host.
 # full (manual): it builds and rolls out many gateways, one after the other
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
@@ -29,6 +29,15 @@ block 'name: shop' | sed 's/orders-app:8000\|web:3000/products/; s|backendPath: 
 k apply -f "$TMP/shop.yaml" >/dev/null
 within 180 "the list of products is public" request 200 shop /api/products
 now "and the rest of the API is not" request 401 shop /api/orders
+
+page=docs/how-to/serve-a-partner.md
+for text in '{name: starter}' '{name: partners}'; do block "$text" | k apply -f - >/dev/null; done
+within 60 "a partner on the plan starter is admitted again" prints 'ratelimit-limit: 1000' runs 'apictl wait'
+now "and is listed as a caller" prints '^acme ' runs 'apictl top'
+block '{name: partners}' | sed 's/plan: starter/plan: business/' | k apply -f - >/dev/null
+within 30 "the larger plan applies" prints 'ratelimit-limit: 100000' runs 'apictl wait'
+k patch security partners --type=merge -p '{"spec": {"consumers": []}}' >/dev/null
+within 30 "the key ends with the contract" prints '^HTTP/2 401' runs 'apictl wait'
 k delete api catalog shop >/dev/null
 
 production=$NS-production
