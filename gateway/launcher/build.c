@@ -66,21 +66,31 @@ static void add_option(struct arena *a, struct vec *args, const char *option, co
 	add(a, args, value);
 }
 
-/* A port that was free a moment ago. */
-static unsigned int free_port(void)
+/* Returns a socket that is bound to a free port, or -1. The port is 0 on failure. */
+static int port_reserve(unsigned int *ret_port)
 {
 	struct sockaddr_in address = { .sin_family = AF_INET,
 		.sin_addr = { htonl(INADDR_LOOPBACK) } };
 	socklen_t n = sizeof(address);
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	unsigned int port = 0;
 
+	*ret_port = 0;
 	if (fd >= 0 && bind(fd, (struct sockaddr *)&address, sizeof(address)) == 0 &&
 		getsockname(fd, (struct sockaddr *)&address, &n) == 0)
-		port = ntohs(address.sin_port);
-	if (fd >= 0)
-		(void)close(fd);
-	return port;
+		*ret_port = ntohs(address.sin_port);
+	return fd;
+}
+
+/* Chooses ports that were free a moment ago. Each is held until all are known, because the kernel
+ * could otherwise offer one twice. */
+static void ports_choose(struct settings *s)
+{
+	const int sockets[] = { port_reserve(&s->http_port), port_reserve(&s->https_port),
+		port_reserve(&s->metrics_port), port_reserve(&s->token_port) };
+
+	for (size_t i = 0; i < ARRAY_LEN(sockets); i++)
+		if (sockets[i] >= 0)
+			(void)close(sockets[i]);
 }
 
 /* Whichever of two processes ends first. */
@@ -156,10 +166,7 @@ int build_prove(struct settings *s)
 	s->workers = 1;
 	s->bind = "127.0.0.1";
 	s->https_only = 0;
-	s->http_port = free_port();
-	s->https_port = free_port();
-	s->metrics_port = free_port();
-	s->token_port = free_port();
+	ports_choose(s);
 	if (!make_run_dir(a, s))
 		return EXIT_FAILURE;
 	nginx = prepare(s) ? supervise_start(s) : -1;
