@@ -10,8 +10,15 @@
 enum {
 	MAX_HELD_BYTES = 8 * 1024 * 1024,
 	HOLD_MS = 2000,
+	FILE_PROGRESS_BYTES = 64 * 1024,
 	GROWTH_BYTES = 16 * 1024,
 	SENT_CHECK_MS = 50,
+};
+
+/* A hold lasts for one period, and for another one whenever the body has grown by min_bytes. */
+struct pace {
+	ngx_msec_t period_ms;
+	size_t min_bytes;
 };
 
 struct hold {
@@ -20,7 +27,7 @@ struct hold {
 	size_t *of_client;     /* the same for all holds of the caller's address */
 	size_t progress_bytes; /* the body's size at the timer's last check */
 	ngx_event_t timer;
-	bool is_document; /* it has no time limit while it makes progress */
+	struct pace pace;
 	bool is_stream;
 };
 
@@ -50,6 +57,16 @@ static bool type_is_document(struct span type)
 		return false;
 	return media_format_of(type) != MEDIA_OTHER || media_fit(span_of("*/xml"), type) > 0 ||
 	       media_fit(span_of("*+xml"), type) > 0;
+}
+
+static struct pace pace_of(const ngx_http_request_t *r)
+{
+	if (type_is_document(media_type(r)))
+		return (struct pace){ BODY_PROGRESS_MS, BODY_PROGRESS_BYTES };
+	/* curl -T sends a file in this way. */
+	if (r->method == NGX_HTTP_PUT && !r->headers_in.content_type)
+		return (struct pace){ HOLD_MS, FILE_PROGRESS_BYTES };
+	return (struct pace){ HOLD_MS, SIZE_MAX };
 }
 
 /* ---- memory ---- */
@@ -215,9 +232,9 @@ static void time_check(ngx_event_t *timer)
 
 	if (ctx->request->header_sent) /* the gateway has ended the call for another reason */
 		return;
-	if (h->is_document && held_bytes(h) - h->progress_bytes >= BODY_PROGRESS_BYTES) {
+	if (held_bytes(h) - h->progress_bytes >= h->pace.min_bytes) {
 		h->progress_bytes = held_bytes(h);
-		ngx_add_timer(timer, BODY_PROGRESS_MS);
+		ngx_add_timer(timer, h->pace.period_ms);
 		return;
 	}
 	ngx_http_set_log_request(c->log, ctx->request);
@@ -229,7 +246,7 @@ static void hold_begin(ngx_http_request_t *r)
 {
 	struct hold *h = hold_of(ctx_get(r));
 
-	ngx_add_timer(&h->timer, h->is_document ? BODY_PROGRESS_MS : HOLD_MS);
+	ngx_add_timer(&h->timer, h->pace.period_ms);
 	r->read_event_handler = hold_read;
 	hold_read(r);
 }
@@ -250,7 +267,7 @@ static ngx_int_t hold_start(struct ctx *ctx)
 	h->buf.memory = 1;
 	h->of_client = &budget_of(ctx->client)->unsized;
 	h->timer = (ngx_event_t){ .handler = time_check, .data = ctx, .log = ngx_cycle->log };
-	h->is_document = type_is_document(media_type(ctx->request));
+	h->pace = pace_of(ctx->request);
 	return body_read_unbuffered(ctx->request, hold_begin);
 }
 

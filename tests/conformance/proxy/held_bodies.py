@@ -108,10 +108,10 @@ def upload_end(client):
         return response.status, json.load(response)
 
 
-def trickle(gateway, protocol, path, kind, pieces, pause_s):
+def trickle(gateway, protocol, path, kind, pieces, pause_s, method="POST"):
     """Uploads the pieces with a pause between them, and returns the status and the response's JSON."""
-    command = ["curl", "-sk", "-m", str(PATIENCE), "-w", "\n%{http_code}", protocol, "-T-", "-XPOST", "-HExpect:"]
-    command += [f"-HContent-Type: {kind}", f"https://127.0.0.1:{gateway.https}{path}"]
+    command = ["curl", "-sk", "-m", str(PATIENCE), "-w", "\n%{http_code}", protocol, "-T-", "-X" + method, "-HExpect:"]
+    command += [f"-HContent-Type:{kind}", f"https://127.0.0.1:{gateway.https}{path}"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         for piece in pieces[:-1]:
             client.stdin.write(piece)
@@ -161,6 +161,28 @@ def only_a_form_json_or_xml_is_held_for_more_than_two_seconds(world, _):
         }
         for (protocol, kind), call in calls.items():
             assert call.result() == (200, report(b"a" * 50_000 + b"b", kind in documents)), (protocol, kind)
+    return gateway
+
+
+@pytest.mark.story
+def a_put_without_a_type_is_held_while_it_arrives_fast(world, _):
+    fast, slow = [b"a" * 100_000] * 9, [b"a" * 1000] * 9
+    rows = [
+        ("PUT", "", fast, True),
+        ("PUT", "", slow, False),
+        ("PUT", "audio/wav", fast, False),
+        ("POST", "", fast, False),
+    ]
+    with served(world) as (gateway, _), concurrent.futures.ThreadPoolExecutor(32) as pool:
+        calls = [
+            (
+                pool.submit(trickle, gateway, protocol, "/x", kind, pieces, 0.6, method),
+                report(b"".join(pieces), is_held),
+            )
+            for protocol in PROTOCOLS
+            for method, kind, pieces, is_held in rows
+        ]
+        assert [call.result() for call, _ in calls] == [(200, expected) for _, expected in calls]
     return gateway
 
 
