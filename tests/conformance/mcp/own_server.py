@@ -51,7 +51,7 @@ def clients_of_the_backends_mcp_server_discover_the_issuer(world, _, is_member):
 def the_backends_mcp_server_gets_a_warning_without_an_issuer(world, _):
     for fields, warns in (
         ({}, False),
-        ({"operations": [{"match": "* /mcp", "open": True}]}, True),
+        ({"operations": [{"match": f"{method} /mcp", "open": True} for method in ("GET", "POST", "DELETE")]}, True),
         ({"authHeader": {"name": "X-Token"}}, True),
     ):
         folder = inputs_write(world, {"a.json": json.dumps(DOCUMENT)}, conf={"api": MCP | fields})

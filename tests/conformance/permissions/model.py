@@ -170,7 +170,7 @@ def admits(operation, credentials, has_certificate, is_blocked):
     if operation.mode.startswith("certificate") and not has_certificate:
         return False
     if operation.mode == "guests" and not credentials:
-        return True
+        return operation.guard != "rule-scope"  # a rule's scopes close what the document opens
     if is_blocked:
         return False
     if operation.mode == "session":

@@ -78,7 +78,7 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
             ("https://login.example/realms/shop", name),
             ("http://orders-app:8000", "http://orders.shop:8000"),
             ("http://web:3000", f"http://127.0.0.1:{web.port}"),
-            ("http://products", f"http://127.0.0.1:{web.port}"),
+            ("http://products", "http://orders.shop:8000"),
             ("HASH", hashlib.sha256(b"key of acme").hexdigest()),
         ):
             assert theirs in example
@@ -102,7 +102,7 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
         gateway.stop()
         gateway = serve(world, folder, "--api", "catalog")
         keys = "another key", *["key of acme"] * 4
-        statuses = [call(gateway, "/catalog/v1/products/7", {"apikey": key}).status for key in keys]
+        statuses = [call(gateway, "/catalog/v1/products/7", {"api_key": key}).status for key in keys]
         assert statuses == [401, 200, 200, 200, 429]
         gateway.stop()
 

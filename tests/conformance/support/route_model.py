@@ -92,7 +92,7 @@ class Route:
 
     def guards(self, method):
         for_all = self.ruled("*")
-        if any(self.fields.get(field) for field in CREDENTIALS):
+        if any(self.fields.get(field) or self.prefixed.get(field) for field in CREDENTIALS):
             for_all.pop("open", None)
         all_fields = for_all | self.fields | self.named(method)
         if self.prefixed.get("scopes") and "open" not in self.named(method):

@@ -98,7 +98,7 @@ def redirects_map(call, outcome):
     for name in "location", "link":
         if call.backend_url in call.response.get(name):
             outcome.response.set(name, call.response.get(name).replace(call.backend_url, ""))
-    insecure = f"http://{call.request.get('host')}/"
+    insecure = f"http://{call.request.get('host').partition(':')[0]}/"
     if call.scheme == "https" and call.response.get("location").startswith(insecure):
         outcome.response.set("location", call.response.get("location").replace(insecure, "/"))
 

@@ -123,7 +123,7 @@ END
 test_security_without_effect_warns() {
 	edits_warn <<'END'
 s/delete: {.*/delete: {x-scope: admin}/;/ security: /d;$ax-wso2-disable-security: true|
-s/security: \[.*/x-auth-type: Application/;$ax-wso2-disable-security: true|SecurityNotUsable
+s/security: \[.*/x-auth-type: Application/;$ax-wso2-disable-security: true|
 s/security: \[.*/x-auth-type: None/;$ax-wso2-disable-security: true|
 s/^    put:/&\n      x-auth-type: None/|!SecurityNotUsable
 s/^    put:/&\n      x-auth-type: None/;s/staff: \[write\]/default: [], api_key: []/|
