@@ -57,6 +57,8 @@ struct decision {
 	const struct contract_operation *announced;  /* by a CORS preflight; may be NULL */
 	const struct contract_requirement *required; /* that is being tried */
 	struct span credentials;
+	struct span hashed;	    /* the credentials that token_key is for */
+	struct cache_key token_key; /* kept, because a list of tools checks a token for each tool */
 	struct token_parts parts;
 	struct token user; /* a user with a password, a fresh introspection, or a copy of a token */
 	struct token key;  /* the last API key */

@@ -396,12 +396,21 @@ static bool operation_has_shared_key(const struct decision *d)
 	return false;
 }
 
+static const struct cache_key *token_key_get(struct decision *d)
+{
+	if (d->hashed.at != d->credentials.at || d->hashed.n != d->credentials.n) {
+		d->hashed = d->credentials;
+		d->token_key = cache_key_of_signed(d->credentials);
+	}
+	return &d->token_key;
+}
+
 static bool token_is_good(struct decision *d)
 {
-	const struct cache_key key = cache_key_of_signed(d->credentials);
+	const struct cache_key *key = token_key_get(d);
 	enum refusal_id why;
 
-	d->token = cache_get(d->core->cache, &key);
+	d->token = cache_get(d->core->cache, key);
 	if (d->token) {
 		why = issuer_find(d, d->token, NULL);
 		d->verdict->token_cached = true;
@@ -429,7 +438,7 @@ static bool token_is_good(struct decision *d)
 	}
 	claims_select(d->a, d->core->contract, &d->parts.token);
 	d->token = &d->parts.token;
-	cache_put(d->core->cache, &key, d->token);
+	cache_put(d->core->cache, key, d->token);
 	return true;
 }
 
