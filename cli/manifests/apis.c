@@ -14,12 +14,12 @@
 #include "api-svc/pod/variables.h"
 #include "api-svc/validate/member.h"
 #include "cli/manifests/configmaps.h"
+#include "cli/manifests/consumer_keys.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/parts.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/setting.h"
 #include "gateway/core/http/members.h"
-#include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -175,49 +175,6 @@ static void backends_check(
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }
 
-/* A consumer, as the holder of a key. */
-struct holder {
-	const char *security;
-	const char *name;
-};
-
-/* Adds the keys of a Security to `holders`, and refuses those that another consumer has there. */
-static void keys_register(
-	struct api_checker *k, const struct cluster *c, const char *security, struct map *holders)
-{
-	struct arena *a = k->in.arena;
-	struct findings ignored;
-
-	findings_init(&ignored, a);
-	const struct consumers consumers = consumers_decode(
-		&ignored, json_get(declared_security(c, k->in.ns, security), "spec"));
-
-	json_foreach (consumer, consumers.valid) {
-		struct holder *own = arena_alloc(a, sizeof(*own));
-
-		*own = (struct holder){ security, json_get_str(consumer, "name") };
-		json_foreach (hash, json_get(consumer, "keySha256")) {
-			const struct holder *other = map_get(holders, span_of(json_str(hash)));
-
-			if (other && !str_eq(other->name, own->name))
-				reader_refuse(&k->r, "InvalidObject", k->place,
-					"consumer \"%s\" of Security \"%s\" has the same key as \"%s\" of Security \"%s\", so the gateway cannot tell them apart; give each its own key",
-					own->name, security, other->name, other->security);
-			map_set(a, holders, span_of(json_str(hash)), own);
-		}
-	}
-}
-
-static void keys_check(
-	struct api_checker *k, const struct cluster *c, const struct contract *contract)
-{
-	struct map holders = { 0 };
-
-	for (size_t i = 0; i < contract->n_schemes; i++)
-		if (contract->schemes[i].has_consumers)
-			keys_register(k, c, contract->schemes[i].security, &holders);
-}
-
 /* Warns of guards that a kind of credentials cannot meet, of missing plans and of backends without
  * their Secret, and refuses the features that a member cannot have.
  * Only a full compilation finds them. Its other diagnostics are dropped, because they may concern
@@ -238,7 +195,7 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 		member_validate_features(&k->in, contract);
 		k->member_paths = member_paths_of(k->r.a, contract);
 	}
-	keys_check(k, c, contract);
+	consumer_keys_check(&k->r, k->place, c, k->in.ns, contract);
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
 	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {

@@ -8,7 +8,6 @@
 #include "compiler/openapi/reader.h"
 #include "gateway/core/auth/credentials.h"
 #include "lib/api/caller/claims.h"
-#include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
@@ -309,14 +308,13 @@ static void deny_compare(const struct edit *e)
 
 /* ---- the whole Security ---- */
 
-static struct side side_read(struct arena *a, const struct version *v, const char *name)
+static struct side side_read(const struct version *v, const char *name)
 {
 	const struct json *object = declared_security(v->cluster, v->resolved->ns, name);
 	struct side s = { .cluster = v->cluster, .ref = ref_of(object) };
-	struct findings ignored;
 
-	findings_init(&ignored, a);
-	security_decode(a, object, &s.security, &ignored);
+	if (object)
+		s.security = *cluster_decode_security(v->cluster, object);
 	return s;
 }
 
@@ -324,7 +322,7 @@ void security_edits_warn(
 	struct reader *r, const struct version *old, const struct version *fresh, const char *name)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct edit e = { r, a, side_read(a, old, name), .fresh = side_read(a, fresh, name) };
+	struct edit e = { r, a, side_read(old, name), .fresh = side_read(fresh, name) };
 
 	if (!e.old.ref.name || !e.fresh.ref.name)
 		return;
