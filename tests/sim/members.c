@@ -8,6 +8,7 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/process.h"
 #include "tests/sim/sim.h"
 
 enum {
@@ -75,6 +76,16 @@ static bool user_has_deleted(struct sim *s, struct ref ref, int64_t since_us)
 	return false;
 }
 
+/* Returns whether a stalled reconcile may have seen the object before its deletion. No precondition
+ * covers two objects, so it then moves the Service, and the next reconcile moves it back. */
+static bool stall_may_hide_deletion(struct sim *s, struct ref ref)
+{
+	vec_foreach (const struct change *, c, &s->store.history[ref.kind])
+		if (ref_eq(c->ref, ref) && !c->after && c->at_us >= s->now_us - STALL_US)
+			return s->trouble.stall > 0;
+	return false;
+}
+
 static void service_check(struct sim *s, const struct change *c)
 {
 	const char *to = service_gateway(c->after);
@@ -83,7 +94,8 @@ static void service_check(struct sim *s, const struct change *c)
 
 	if (str_eq(service_gateway(c->before), to) ||
 		!api_owns(namesake_get(s, KIND_API, c->ref), c->before) ||
-		user_has_deleted(s, destination, s->now_us - RECONCILE_US))
+		user_has_deleted(s, destination, s->now_us - RECONCILE_US) ||
+		stall_may_hide_deletion(s, destination))
 		return;
 	if (service_is_served(s, c->before, NULL) && !service_is_served(s, c->after, NULL))
 		sim_violated(s, "%s moves to %s, which does not serve the API",

@@ -32,7 +32,6 @@ enum {
 	TROUBLE_MS = 500,
 	POLL_US = 100 * US_PER_MS,
 	RESTART_US = 20 * US_PER_S,
-	STALL_US = 40 * US_PER_S,
 };
 
 /* ---- waiting, and being killed ---- */

@@ -8,6 +8,8 @@
 
 #include "tests/sim/sim.h"
 
+#define STALL_US (40 * US_PER_S) /* the longest time for which a call stalls */
+
 struct process *process_new(struct sim *s, enum role role, const char *name);
 void process_free(struct process *p);
 
