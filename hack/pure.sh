@@ -38,7 +38,7 @@ foreign=(
 	'str(r?chr|chrnul|n?cmp|n?casecmp|n?len|c?spn|pbrk|sep|str|casestr|tou?ll?|tod)|to(lower|upper)|__ctype_.*_loc'
 	'malloc|calloc|realloc|reallocarray|free|abort|__errno_location|qsort(_r)?|bsearch|t(search|find|destroy)'
 	'log|pow|floor|ceil|fabs|fmax|trunc|l?round|timegm|gmtime_r|str[fp]time'
-	'_GLOBAL_OFFSET_TABLE_|__stack_chk_(fail|guard)|__u?(mod|div)ti3|__aarch64_.*|__(asan|ubsan|tsan|sanitizer)_.*'
+	'_GLOBAL_OFFSET_TABLE_|__stack_chk_(fail|guard)|__u?(mod|div)ti3|__popcountdi2|__aarch64_.*|__(asan|ubsan|tsan|sanitizer)_.*'
 	'(protobuf_c|apim__v1|cJSON|yaml|XML|pcre2|luaL?)_.*|luaopen_(base|math|string|table)|(de|in)flate.*|adler32_z'
 	'(ASN1|BN|CRYPTO|ECDSA|ERR|EVP|OSSL_PARAM|X509|X509V3|d2i|i2d)_.*|PEM_(read|write)_bio.*|HMAC|OPENSSL_cleanse'
 	'GENERAL_NAMES?_.*|OPENSSL_sk_(num|value)'

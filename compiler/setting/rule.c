@@ -316,7 +316,7 @@ void rules_match(struct model *m, struct model_operation *op)
 		return;
 	const struct address own = address_of(a, op->method, op->template);
 	const struct address whole =
-		op->is_carved ? address_of(a, op->method, op->route->template) : own;
+		op->route && op->is_carved ? address_of(a, op->method, op->route->template) : own;
 
 	vec_foreach (struct model_rule *, rule, &m->rules)
 		if (rule_selects(rule, op, &own))

@@ -275,12 +275,17 @@ static bool limits_are_equal(const struct contract_operation *x, const struct co
 	return x->max_body_bytes == y->max_body_bytes;
 }
 
+static bool either_is_stricter(struct api_operation x, struct api_operation y)
+{
+	return access_is_stricter(x, y) || access_is_stricter(y, x) || headers_are_stricter(x, y) ||
+	       headers_are_stricter(y, x);
+}
+
 bool guards_are_shared(struct api_operation theirs, struct api_operation ours)
 {
 	const struct contract_operation *their_op = theirs.operation, *our_op = ours.operation;
 
-	return !access_is_stricter(theirs, ours) && !access_is_stricter(ours, theirs) &&
-	       !headers_are_stricter(theirs, ours) && !headers_are_stricter(ours, theirs) &&
+	return !either_is_stricter(theirs, ours) &&
 	       !hooks_are_stricter(&their_op->hooks, &our_op->hooks) &&
 	       limits_are_equal(their_op, our_op) && !validation_is_skipped(their_op, our_op);
 }
