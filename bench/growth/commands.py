@@ -103,7 +103,9 @@ def size_measure(options: argparse.Namespace, dimension: Dimension, size: int) -
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o755)  # nginx's workers are not root
         commands = inputs_write(Path(folder), dimension, size)
-        runs = [costs_measure(options.build.resolve(), Path(folder), commands, options.command) for _ in range(options.runs)]
+        runs = [
+            costs_measure(options.build.resolve(), Path(folder), commands, options.command) for _ in range(options.runs)
+        ]
     return {title: min(run[title] for run in runs) for title in runs[0]}
 
 

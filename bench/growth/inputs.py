@@ -44,7 +44,9 @@ def documented_api(name: str = "shop", **fields: object) -> Json:
 
 def login() -> list[Json]:
     return [
-        manifest("Security", "login", {"type": "JWT", "audience": "shop", "sharedKey": {"secret": "key", "entry": "key"}}),
+        manifest(
+            "Security", "login", {"type": "JWT", "audience": "shop", "sharedKey": {"secret": "key", "entry": "key"}}
+        ),
         {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "key"}, "stringData": {"key": SHARED_KEY}},
     ]
 
@@ -136,7 +138,11 @@ def versions_of_a_media_type(n: int, is_edited: bool) -> Folder:
 def overlay_actions(n: int, is_edited: bool) -> Folder:
     folder = shop(4 * n, is_edited, definition={"configmapName": "shop-openapi", "overlays": ["shop-overlay"]})
     actions = [{"target": f"$.paths['/r{i}'].get", "update": {"deprecated": True}} for i in range(n)]
-    folder.documents["shop-overlay.json"] = {"overlay": "1.0.0", "info": {"title": "o", "version": "1"}, "actions": actions}
+    folder.documents["shop-overlay.json"] = {
+        "overlay": "1.0.0",
+        "info": {"title": "o", "version": "1"},
+        "actions": actions,
+    }
     return folder
 
 
@@ -166,7 +172,9 @@ def consumers(n: int, is_edited: bool) -> Folder:
 
 
 def apis_that_share_5000_consumers(n: int, is_edited: bool) -> Folder:
-    return Folder([*(api(name, security=["keys"], routes=[{"path": "/*"}]) for name in names(n)), keys(5000 - is_edited)])
+    return Folder(
+        [*(api(name, security=["keys"], routes=[{"path": "/*"}]) for name in names(n)), keys(5000 - is_edited)]
+    )
 
 
 def apis(n: int, is_edited: bool) -> Folder:
@@ -177,7 +185,10 @@ def apis(n: int, is_edited: bool) -> Folder:
 
 
 def members(n: int, is_edited: bool) -> Folder:
-    listed = [api(name, basePath=f"/{name}", sharedGateway="team", routes=OPEN, timeoutSeconds=5 + is_edited) for name in names(n)]
+    listed = [
+        api(name, basePath=f"/{name}", sharedGateway="team", routes=OPEN, timeoutSeconds=5 + is_edited)
+        for name in names(n)
+    ]
     return Folder([*listed, manifest("SharedGateway", "team", {})])
 
 
