@@ -104,7 +104,7 @@ test_apictl_signs_in_with_a_personal_token() {
 test_personal_token_of_a_namespace_publisher_changes_only_the_own_apis() {
 	local HOME=$TMP/sam ns
 	mkdir "$HOME"
-	with_provider namespacePublishers=team-shop=shop
+	with_provider namespacePublishers=team-shop=shop defaultRole=subscriber
 	sign_in sam sam
 	"$bin/apictl" add-env -e k8s --apim "$portal" --token "$portal/oauth2/token"
 	personal_token sam | "$bin/apictl" login k8s -u sam --password-stdin

@@ -75,7 +75,7 @@ round_without_a_write() {
 test_token_writes_nothing_to_the_api_server() { eventually round_without_a_write; }
 
 # revoked_tokens PORTAL: prints the hashes of the single tokens that the live list revokes.
-revoked_tokens() { curl -s "$1/gateway/live/v2" | grep '^client:' | grep -oE ' -[0-9a-f]{16}' | sort; }
+revoked_tokens() { curl -s "$1/gateway/live/v2" | sed -n '/^client:/s/ /\n/gp' | sed -nE '/^-[0-9a-f]{16}/p' | sort; }
 lists_tokens() { [[ $(revoked_tokens "$1" | wc -l) == "$2" ]]; } # PORTAL NUMBER
 test_revocation_reaches_the_other_replica_and_outlives_both() {
 	local t before portal probe portal_pid

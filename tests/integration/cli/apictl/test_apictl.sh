@@ -245,11 +245,10 @@ test_a_document_in_several_files_becomes_one_configmap() {
 test_an_update_is_checked_with_the_policies() {
 	new_namespace governed
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
-	k patch api store --type=merge -p '{"spec": {"operations": [{"match": "GET /x", "claims": {"role": ["admin"]}}]}}'
-	sed 's/{get: {/&x-wso2-disable-security: true, /' "$TMP/next.yaml" >"$TMP/open.yaml"
-	fails "$apictl" update api -n store -f "$TMP/open.yaml" --dry-run
+	k patch api store --type=merge -p '{"spec": {"operations": [{"match": "GET /x", "open": true, "claims": {"role": ["admin"]}}]}}'
+	fails "$apictl" update api -n store -f "$TMP/next.yaml" --dry-run
 	k apply -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: APIPolicy, metadata: {name: closed}, spec: {namespaces: [governed], openOperations: []}}'
-	"$apictl" update api -n store -f "$TMP/open.yaml" --dry-run
+	"$apictl" update api -n store -f "$TMP/next.yaml" --dry-run
 }
 
 test_add_and_update_refuse_what_toolkit_check_refuses() {

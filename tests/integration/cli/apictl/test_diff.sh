@@ -22,7 +22,7 @@ components: {schemas: {Order: {type: object}}}
 END
 k create configmap orders --from-file "$TMP/old.yaml" >"$TMP/objects.log"
 k apply -f - >>"$TMP/objects.log" <<'END' || exit 1
-{apiVersion: v1, kind: ConfigMap, metadata: {name: fixes}, data: {fixes: "{overlay: 1.1.0, actions: [{target: \"$.paths['/debug']\", remove: true}]}"}}
+{apiVersion: v1, kind: ConfigMap, metadata: {name: fixes}, data: {fixes: "{overlay: 1.1.0, actions: [{target: \"$.paths['/debug']\", remove: true, x-optional: true}]}"}}
 ---
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: orders},
  spec: {definition: {configmapName: orders, overlays: [fixes]}, basePath: /orders, publishedVersion: v1, backends: [{url: "http://app"}]}}

@@ -277,7 +277,7 @@ test_each_breaking_change_has_its_code() {
 	cat part.yaml - <<<'  /report-{id}: {get: {x-wso2-disable-security: true}}' >new.yaml
 	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
 	cat part.yaml - <<<'  /a.json: {get: {}, head: {x-wso2-disable-security: true}}' >new.yaml
-	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
+	toolkit diff part.yaml new.yaml --strict # HEAD has the guards of GET
 	sed 's,/\*:,/more/*:,' open.yaml >rest.yaml
 	cat rest.yaml - <<<'  /more: {post: {}}' >new.yaml
 	fails_with 1 'hides GET /more/*' toolkit diff rest.yaml new.yaml
