@@ -67,7 +67,7 @@ test_4_deleting_the_installations_default_security_closes_its_file() {
 
 install_operator
 # Without its configuration, the operator takes itself for half removed, and closes nothing.
-kubectl apply -f deploy/controller-configs/controller_conf.yaml >/dev/null
+k create configmap controller-config -n wso2-system >/dev/null
 k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://products"]}, paths: {/x: {get: {responses: {200: {description: ok}}}}}}' >/dev/null
 start_bus
