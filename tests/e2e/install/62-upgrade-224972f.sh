@@ -136,7 +136,7 @@ apis=(staging orders stock)
 for name in shop promoted rolled invalid; do within 480 "the pods of $name run the new runtime" has_only_new_pods "$name"; done
 within 480 "the other APIs are built again" all_rebuilt
 within 120 "the promoted API is ready" ready promoted
-same "with the image that the release built" "${first_digest[staging]}" "$(digest promoted)"
+same "with the image that the release built" "${first_digest[staging]}" "$(k get api promoted -o 'jsonpath={.status.image.ref}' | cut -d@ -f2)"
 within 120 "the rollback continues" is rolled RolledBack 'True *'
 same "with the same image" "${first_digest[rolled]}" "$(digest rolled)"
 effects_check "after the upgrade"
