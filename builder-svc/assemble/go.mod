@@ -1,7 +1,7 @@
 // The programs of the build image: Kaniko's executor, and assemble.
 module example.org/apim/assemble
 
-go 1.27.3
+go 1.27.5
 
 tool github.com/osscontainertools/kaniko/cmd/executor
 

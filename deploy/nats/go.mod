@@ -1,7 +1,7 @@
 // The shipped nats-server, with the libraries that its authors chose.
 module example.org/apim/nats
 
-go 1.27.3
+go 1.27.5
 
 tool github.com/nats-io/nats-server/v2
 
