@@ -53,7 +53,7 @@ struct learner {
 	struct map lessons;    /* by operation, status and cause */
 	struct map by_place;   /* struct correction * */
 	struct vec corrections;
-	struct json *copies;	 /* the actions of site_unshare, which precede all others */
+	struct copies copies;	 /* the actions of site_unshare precede all others */
 	struct notes violations; /* errors without a safe correction */
 	struct notes paths;	 /* calls that match no operation */
 	struct notes rules;	 /* proposed rules for spec.operations */
@@ -72,7 +72,7 @@ struct learner *learner_new(struct model *m)
 		.a = m->reader.a,
 		.model = m,
 		.resources = resources_index(&m->reader),
-		.copies = json_array(m->reader.a),
+		.copies.actions = json_array(m->reader.a),
 	};
 	m->reader.parents = arena_alloc(l->a, sizeof(*m->reader.parents));
 	site_index(&m->reader, m->reader.root);
@@ -294,13 +294,13 @@ static struct site site_prepare(
 
 		if (!edited || edited == s.owner)
 			return s;
-		if (json_len(l->copies) >= MAX_COPY_ACTIONS)
+		if (json_len(l->copies.actions) >= MAX_COPY_ACTIONS)
 			return (struct site){ 0 };
 		if (!site_shares(&s, edited))
-			return site_detach_referrers(l->resources, &s, l->copies)
+			return site_detach_referrers(l->resources, &s, &l->copies)
 				       ? s
 				       : (struct site){ 0 };
-		if (!site_unshare(l->resources, &s, l->copies))
+		if (!site_unshare(l->resources, &s, &l->copies))
 			return (struct site){ 0 };
 	}
 }
@@ -513,7 +513,7 @@ const char *learner_overlay(struct learner *l, const char *extends)
 			arena_printf(l->a, "Corrections to %s", l->model->title));
 	struct vec selected = corrections_select(l);
 	const struct json *corrections = corrections_write(l->resources, &selected);
-	struct json *actions = json_dup(l->a, l->copies);
+	struct json *actions = json_dup(l->a, l->copies.actions);
 	struct str s;
 
 	json_foreach (action, corrections)

@@ -29,7 +29,7 @@ static bool schema_has_identity(const struct json *schema)
 /* Replaces a schema that has only a $ref by a copy of its target, in the actions and the document.
  */
 static bool reference_replace(const struct resources *all, const struct json *reference,
-	const struct json *target, struct json *actions)
+	const struct json *target, struct copies *copies)
 {
 	static const char description[] = "a parameter gets a schema that nothing else shares";
 	struct json *alias = (struct json *)(uintptr_t)reference;
@@ -47,23 +47,24 @@ static bool reference_replace(const struct resources *all, const struct json *re
 	json_foreach (v, former) {
 		if (all->is_2020 && !str_eq(json_key(v), "$ref") && !json_get(copy, json_key(v)))
 			continue;
-		json_add(actions,
+		json_add(copies->actions,
 			json_format(a, "{'target':%s,'description':%s,'remove':true}",
 				arena_printf(a, "%s[%s]", path, site_quote(a, json_key(v))),
 				description));
 		json_remove(alias, json_key(v));
 	}
-	json_add(actions, json_format(a, "{'target':%s,'description':%s,'copy':%s}", path,
-				  description, site_path(r, target)));
+	json_add(copies->actions, json_format(a, "{'target':%s,'description':%s,'copy':%s}", path,
+					  description, site_path(r, target)));
 	json_foreach (v, copy)
 		json_set(a, alias, json_key(v), json_dup(a, v));
 	site_index(r, alias);
+	copies->is_indexed = false;
 	return true;
 }
 
-bool site_unshare(const struct resources *all, const struct site *s, struct json *actions)
+bool site_unshare(const struct resources *all, const struct site *s, struct copies *copies)
 {
-	return reference_replace(all, s->alias, s->aliased, actions);
+	return reference_replace(all, s->alias, s->aliased, copies);
 }
 
 static bool value_is_below(const struct json *v, const struct json *ancestor)
@@ -81,23 +82,41 @@ static const struct json *target_of(struct reader *r, const struct json *v)
 	return ref ? reference_target(r, ref) : NULL;
 }
 
-/* Collects the objects in v that refer to an object inside the parameter. */
-static void referrers_collect(
-	struct reader *r, const struct json *v, const struct json *parameter, struct vec *ret)
+static void referrers_index(struct reader *r, const struct json *v, struct multimap *by_target)
 {
 	const struct json *target = target_of(r, v);
+	const uintptr_t address = (uintptr_t)target;
 
-	if (json_is_object(target) && value_is_below(target, parameter))
-		vec_add(r->a, ret, (void *)(uintptr_t)v);
+	if (json_is_object(target))
+		multimap_add(r->a, by_target, MAP_KEY(address), (void *)(uintptr_t)v);
 	json_foreach (child, v)
-		referrers_collect(r, child, parameter, ret);
+		referrers_index(r, child, by_target);
 }
 
-bool site_detach_referrers(const struct resources *all, const struct site *s, struct json *actions)
+/* Collects the objects that refer to an object below v. */
+static void referrers_collect(
+	struct arena *a, const struct multimap *by_target, const struct json *v, struct vec *ret)
+{
+	json_foreach (child, v) {
+		const uintptr_t address = (uintptr_t)child;
+		const struct vec found = multimap_get(by_target, MAP_KEY(address));
+
+		vec_foreach (void *, referrer, &found)
+			vec_add(a, ret, referrer);
+		referrers_collect(a, by_target, child, ret);
+	}
+}
+
+bool site_detach_referrers(const struct resources *all, const struct site *s, struct copies *copies)
 {
 	struct vec referrers = { 0 };
 
-	referrers_collect(all->r, all->r->root, s->owner, &referrers);
+	if (!copies->is_indexed) {
+		copies->referrers = (struct multimap){ 0 };
+		referrers_index(all->r, all->r->root, &copies->referrers);
+		copies->is_indexed = true;
+	}
+	referrers_collect(all->r->a, &copies->referrers, s->owner, &referrers);
 	/* A copy of a recursive schema would still refer to the parameter. */
 	vec_foreach (const struct json *, v, &referrers)
 		if (value_is_below(v, s->owner) ||
@@ -105,7 +124,7 @@ bool site_detach_referrers(const struct resources *all, const struct site *s, st
 				resources_locate(all, NULL, (struct place){ .path = "", .at = v })))
 			return false;
 	vec_foreach (const struct json *, v, &referrers)
-		if (!reference_replace(all, v, target_of(all->r, v), actions))
+		if (!reference_replace(all, v, target_of(all->r, v), copies))
 			return false;
 	return true;
 }
