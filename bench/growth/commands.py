@@ -27,7 +27,6 @@ FOR_MANIFESTS = [
     "apictl explain shop -f old",
 ]
 FOR_DOCUMENTS = [
-    f"apictl init project --oas old/{DOCUMENT}",
     "toolkit bundle --swagger document --conf conf.json --out .",
     "toolkit compile --swagger document --conf conf.json --out .",
     "toolkit show contract.json",
@@ -53,6 +52,8 @@ def inputs_write(work: Path, dimension: Dimension, size: int) -> list[str]:
         shutil.copy(work / "old" / DOCUMENT, work / "document")
         (work / "conf.json").write_text(json.dumps(CONF))
         commands += FOR_DOCUMENTS
+    if dimension is properties:  # a project's document may have only 1 MiB, which 4,800 operations exceed
+        commands.append(f"apictl init project --oas old/{DOCUMENT}")
     return commands
 
 
