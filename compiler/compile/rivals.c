@@ -425,7 +425,8 @@ static bool pair_is_intercepted(const struct backend_route *own, const struct ba
 	if (route_has_backend_path(own) || strncasecmp(target, own->prefix, n) != 0 ||
 		target[n] != '/')
 		return false;
-	return !path_gets_calls(own->model, own->callers_path, target + n, own->op->method);
+	return !path_gets_calls(
+		own->model, &own->model->paths, own->callers_path, target + n, own->op->method);
 }
 
 /* Works like pair_check if one of the two is an entry of spec.routes. */

@@ -11,15 +11,23 @@ bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_pa
 	const char *template, enum method method)
 {
 	return templates_overlap(template, path->template) && diff_spend(d, m->paths.n) &&
-	       path_gets_calls(m, path, template, method);
+	       path_gets_calls(m, &m->paths, path, template, method);
 }
 
 const struct model_operation *diff_find_taker(
 	struct diff *d, struct model *m, enum method method, const char *template)
 {
-	if (!m->contract.has_partial_document || !diff_spend(d, m->paths.n))
+	struct path_index *index = m == d->old_model ? &d->old_paths : &d->fresh_paths;
+
+	if (!m->contract.has_partial_document)
 		return NULL;
-	return undocumented_find_taker(m, method, template);
+	if (!index->root)
+		*index = path_index_build(d->a, m);
+	const struct vec candidates = path_index_find_paths(index, template);
+
+	if (!diff_spend(d, candidates.n))
+		return NULL;
+	return undocumented_find_taker(m, &candidates, method, template);
 }
 
 /* Returns the operation of a new path if it is an heir of `old`, and one of them is a route. */

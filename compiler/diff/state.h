@@ -7,6 +7,7 @@
 #define COMPILER_DIFF_STATE_H
 
 #include "compiler/openapi/model.h"
+#include "compiler/openapi/path_index.h"
 
 enum {
 	STEPS_PER_LOOKUP = 8, /* in a hash table */
@@ -33,6 +34,8 @@ struct diff {
 	struct diff_budget budget;
 	struct model *old_model;
 	struct model *fresh_model;
+	struct path_index old_paths; /* the two indexes are built on first use */
+	struct path_index fresh_paths;
 	/* The old and the new inputs, which supply the types of the known Securities. */
 	const struct toolkit_inputs *before;
 	const struct toolkit_inputs *after;

@@ -37,7 +37,7 @@ static const struct model_operation *taker_find(
 
 		if (op && op->route && !operation_is_closed(op) &&
 			template_covers(p->template, template) &&
-			path_gets_calls(m, p, template, method))
+			path_gets_calls(m, &m->paths, p, template, method))
 			return op;
 	}
 	return NULL;

@@ -109,3 +109,12 @@ struct vec path_index_find(const struct path_index *index, const char *template)
 		qsort(s.found.at, s.found.n, sizeof(void *), numbers_compare);
 	return s.found;
 }
+
+struct vec path_index_find_paths(const struct path_index *index, const char *template)
+{
+	struct vec found = path_index_find(index, str_lower(index->a, template));
+
+	vec_foreach (const struct indexed_path *, p, &found)
+		found.at[p_i] = (void *)(uintptr_t)p->path;
+	return found;
+}

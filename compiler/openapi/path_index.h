@@ -23,4 +23,7 @@ struct path_index path_index_build(struct arena *a, const struct model *m);
  * order. */
 struct vec path_index_find(const struct path_index *index, const char *template);
 
+/* Works like path_index_find, but takes any letter case, and returns struct model_path *. */
+struct vec path_index_find_paths(const struct path_index *index, const char *template);
+
 #endif

@@ -93,14 +93,14 @@ unsigned int route_fallback_methods(
 	return methods;
 }
 
-bool path_gets_calls(
-	struct model *m, const struct model_path *path, const char *template, enum method method)
+bool path_gets_calls(struct model *m, const struct vec *candidates, const struct model_path *path,
+	const char *template, enum method method)
 {
 	if (!templates_overlap(template, path->template))
 		return false;
 	const char *common = templates_intersect(m->reader.a, template, path->template);
 
-	vec_foreach (const struct model_path *, narrower, &m->paths)
+	vec_foreach (const struct model_path *, narrower, candidates)
 		if (template_covers(narrower->template, common) &&
 			route_template_precedes(narrower->template, path->template) &&
 			!(route_fallback_methods(m, narrower, path) & method))

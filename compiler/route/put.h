@@ -11,9 +11,10 @@
 unsigned int route_fallback_methods(
 	struct model *m, const struct model_path *narrow, const struct model_path *wide);
 
-/* Returns whether some calls that match the template get to `path`, past all narrower paths. */
-bool path_gets_calls(
-	struct model *m, const struct model_path *path, const char *template, enum method method);
+/* Returns whether some calls that match the template get to `path`, past all narrower paths.
+ * `candidates` must have at least the model's paths that overlap the template. */
+bool path_gets_calls(struct model *m, const struct vec *candidates, const struct model_path *path,
+	const char *template, enum method method);
 
 /* `api` must have the model's paths and operations, in the same order. Does nothing if the model
  * has no routes. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/lint/guard_pair.h"
+#include "compiler/openapi/path_index.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/put.h"
 #include "lib/base/arena.h"
@@ -10,15 +11,15 @@
 #include "lib/base/str.h"
 
 const struct model_operation *undocumented_find_taker(
-	struct model *m, enum method method, const char *template)
+	struct model *m, const struct vec *candidates, enum method method, const char *template)
 {
 	if (method == METHOD_HEAD)
 		method = METHOD_GET;
-	vec_foreach (const struct model_path *, p, &m->paths)
+	vec_foreach (const struct model_path *, p, candidates)
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			if (op->method == method && operation_takes_undocumented(op) &&
 				!op->contract.fixed_response &&
-				path_gets_calls(m, p, template, method))
+				path_gets_calls(m, candidates, p, template, method))
 				return op;
 	return NULL;
 }
@@ -57,14 +58,15 @@ void undocumented_close_deeper_paths(struct model *m)
 }
 
 static void path_check_omissions(struct model *before, struct model *after,
-	const struct model_path *old, const struct toolkit_settings *settings,
-	struct reader *report)
+	const struct vec *candidates, const struct model_path *old,
+	const struct toolkit_settings *settings, struct reader *report)
 {
 	for (unsigned int bit = METHOD_GET; bit < METHOD_OTHER; bit <<= 1) {
 		const enum method method = (enum method)bit;
 		const struct model_operation *op = model_path_operation(before, old, method);
 		const struct model_operation *taker =
-			op ? undocumented_find_taker(after, method, old->template) : NULL;
+			op ? undocumented_find_taker(after, candidates, method, old->template)
+			   : NULL;
 		const struct guard_pair pair = { before, after, op, taker, settings };
 
 		if (taker)
@@ -78,7 +80,14 @@ void undocumented_check_omissions(struct model *before, struct model *after,
 {
 	if (!after->contract.has_partial_document && !after->is_stub)
 		return;
-	vec_foreach (const struct model_path *, old, &before->paths)
-		if (!old->is_route)
-			path_check_omissions(before, after, old, settings, report);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct path_index index = path_index_build(scratch, after);
+
+	vec_foreach (const struct model_path *, old, &before->paths) {
+		if (old->is_route)
+			continue;
+		const struct vec candidates = path_index_find_paths(&index, old->template);
+
+		path_check_omissions(before, after, &candidates, old, settings, report);
+	}
 }

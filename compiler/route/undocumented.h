@@ -6,9 +6,9 @@
 #include "compiler/openapi/model.h"
 
 /* Returns the operation of such a route that forwards calls of the template with this method, or
- * NULL. */
+ * NULL. `candidates` is as for path_gets_calls. */
 const struct model_operation *undocumented_find_taker(
-	struct model *m, enum method method, const char *template);
+	struct model *m, const struct vec *candidates, enum method method, const char *template);
 
 /* Keeps such a route from the paths below a stricter operation that ends in a parameter. */
 void undocumented_close_deeper_paths(struct model *m);

@@ -75,7 +75,7 @@ static void operation_review(struct review *r, struct model *m, const struct mod
 static void options_review(struct review *r, struct model *m, const struct model_path *documented)
 {
 	const struct model_operation *op =
-		undocumented_find_taker(m, METHOD_OPTIONS, documented->template);
+		undocumented_find_taker(m, &m->paths, METHOD_OPTIONS, documented->template);
 
 	if (op && op->route->lists_methods &&
 		!model_path_find_operation(documented, METHOD_OPTIONS))
