@@ -227,7 +227,7 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (core_redirect_hides_health(ctx->arena, &ctx->verdict, request_host(r), url))
 		return response_refuse(ctx, REFUSAL_HEALTH_REDIRECT,
-			"the gateway answers /health/ itself: give the route or operation for /health the setting backendPath: /health/");
+			"the gateway answers /health/ itself: add a route or rule for only GET /health, with backendPath: /health/");
 	if (ctx->is_https)
 		url = core_redirect_keep_https(ctx->arena, &ctx->verdict, request_host(r), url);
 	h->value = span_to_ngx(url);

@@ -125,6 +125,7 @@ static const char *key_describe(const struct decision *d, const struct contract_
 		k.in == KEY_IN_QUERY ? "query parameter" : "header", k.name);
 }
 
+/* Returns NULL for the header of an operation that accepts only keys. */
 static const char *requirement_describe(
 	const struct decision *d, const struct contract_requirement *r)
 {
@@ -140,6 +141,8 @@ static const char *requirement_describe(
 		has_tokens |= type == SCHEME_OAUTH;
 		has_users |= type == SCHEME_BASIC;
 	}
+	if (!has_tokens && !has_users)
+		return NULL;
 	if (!has_users)
 		credential = "a Bearer token";
 	else
@@ -157,9 +160,12 @@ static struct vec alternatives_list(const struct decision *d)
 
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_requirement *r = &op->requirements[i];
+		const char *credential = requirement_describe(d, r);
 
-		text = arena_printf(d->a, "%s%s%s", text ? text : "", text ? " and " : "",
-			requirement_describe(d, r));
+		if (!credential)
+			continue;
+		text = arena_printf(
+			d->a, "%s%s%s", text ? text : "", text ? " and " : "", credential);
 		if (i + 1 < op->n_requirements && r[1].entry == r->entry)
 			continue;
 		if (!vec_has_str(&alternatives, text))

@@ -104,6 +104,7 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
         keys = "another key", *["key of acme"] * 4
         statuses = [call(gateway, "/catalog/v1/products/7", {"api_key": key}).status for key in keys]
         assert statuses == [401, 200, 200, 200, 429]
+        assert b": send an API key in the header api_key" in call(gateway, "/catalog/v1/products/7").body
         gateway.stop()
 
 
