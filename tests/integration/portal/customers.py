@@ -69,14 +69,15 @@ def customer_registers(customer: Person) -> None:
     customer.click("Create an account", "main//a")
     for name, value in {
         "username": "cleo",
-        "password": "secret",
-        "password-confirm": "secret",
         "email": CUSTOMER,
         "firstName": "Cleo",
         "lastName": "C" + Keys.ENTER,
     }.items():
         customer.write(f"#kc-register-form input[name={name}]", value)
     customer.driver.get(link_in(mail(customer, CUSTOMER, "Verify email")))
+    # Keycloak asks for a password only once the address is verified.
+    customer.write("input[name=password-new]", "secret")
+    customer.write("input[name=password-confirm]", "secret" + Keys.ENTER)
     customer.see("cleo", "header//summary")
     customer.see("Online-Store", "a")
     assert "Payroll" not in customer.text()
