@@ -96,6 +96,23 @@ static bool field_is_own(const struct guard_pair *pair, const char *field, const
 	return rule && rule_states(rule, field, member) && !operation_has_rule(pair->strict, rule);
 }
 
+/* Returns whether a rule that `strict` lacks names the guard's part of its field. An author who
+ * only sets a header, or denies a range, has not thought of the other parts. */
+static bool part_is_named(const struct guard_pair *pair, const struct guard *g)
+{
+	if (!g->part)
+		return true;
+	vec_foreach (const struct model_rule *, rule, &pair->lax->rules) {
+		const struct json *value = json_path(rule->place.at, g->field, g->member, NULL);
+
+		if (rule_states(rule, g->field, g->member) &&
+			!operation_has_rule(pair->strict, rule) &&
+			(!json_first(value) || json_get(value, g->part)))
+			return true;
+	}
+	return false;
+}
+
 static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, const struct guard *g)
 {
 	const struct model_rule *rule = guard_find_rule(pair->lax, g->field, g->member);
@@ -105,9 +122,9 @@ static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, con
 	case LIFT_NEVER:
 		break;
 	case LIFT_BY_OWN_FIELD:
-		return field_is_own(pair, field, g->member);
+		return field_is_own(pair, field, g->member) && part_is_named(pair, g);
 	case LIFT_BY_ALIAS:
-		return field_is_own(pair, field, g->member) &&
+		return field_is_own(pair, field, g->member) && part_is_named(pair, g) &&
 		       (g->flags & MINOR || field_is_own(pair, "backendPath", NULL));
 	case LIFT_BY_SINGLE_RULE:
 		return guard_is_set_alone(pair->lax, field, g->member) ||
@@ -195,6 +212,25 @@ bool pair_loses_access(const struct guard_pair *pair)
 
 /* ---- the lines that keep and lift a guard ---- */
 
+/* Returns what the document requires of `lax` in a field, or NULL. A rule replaces that value, so
+ * both lines must repeat it. */
+static struct json *declared_value(const struct guard_pair *pair, const char *field)
+{
+	const struct model_operation *lax = pair->lax;
+	struct arena *a = pair->lax_model->reader.a;
+	struct vec names = { 0 };
+
+	if (lax->route || !lax->secured)
+		return NULL;
+	if (str_eq(field, "scopes"))
+		names = *lax->scopes;
+	if (str_eq(field, "security") && lax->security && lax->declared_security)
+		vec_foreach (const struct model_name *, n, &lax->security->names)
+			if (!vec_has_str(&names, n->name))
+				vec_add(a, &names, arena_dup(a, n->name));
+	return names.n > 0 ? json_of_texts(a, &names) : NULL;
+}
+
 /* Returns the field with the value that `strict` has, as the author could write it. */
 static const char *keeping_line(const struct guard_pair *pair, const struct guard *g)
 {
@@ -208,6 +244,12 @@ static const char *keeping_line(const struct guard_pair *pair, const struct guar
 
 	if (!value && g->flags & GUARD_IS_SCOPE && pair->strict->scopes->n > 0)
 		value = json_of_texts(a, pair->strict->scopes);
+	struct json *both = g->flags & GUARD_IS_SCOPE ? declared_value(pair, field) : NULL;
+
+	json_foreach (scope, both ? value : NULL)
+		if (!json_has_str(both, json_str(scope)))
+			json_add_str(a, both, json_str(scope));
+	value = both && value ? both : value;
 	if (!value || strlen(json_text(a, value)) > MAX_VALUE_BYTES)
 		return arena_printf(a, "%s: %s", field, g->advice->example);
 	return g->member ? arena_printf(a, "%s: {%s: %s}", field, g->member, json_text(a, value))
@@ -216,11 +258,14 @@ static const char *keeping_line(const struct guard_pair *pair, const struct guar
 
 static const char *lifting_line(const struct guard_pair *pair, const struct guard *g)
 {
-	const struct model_operation *lax = pair->lax;
+	struct arena *a = pair->lax_model->reader.a;
+	const char *field = g->advice->field;
+	const struct json *declared = declared_value(pair, field);
 
-	if (str_eq(g->advice->field, "security") && lax->contract.sign_in == SIGN_IN_REQUIRED)
+	if (str_eq(field, "security") && pair->lax->contract.sign_in == SIGN_IN_REQUIRED)
 		return "signIn: true";
-	return guard_lifting_line(pair->lax_model->reader.a, g->advice->field);
+	return declared ? arena_printf(a, "%s: %s", field, json_text(a, declared))
+			: guard_lifting_line(a, field);
 }
 
 const char *operation_holder_text(struct arena *a, const struct model_operation *op)

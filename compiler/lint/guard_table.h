@@ -47,6 +47,8 @@ struct guard {
 	unsigned int flags;
 	const char *field;  /* the field of a rule that sets the guard, or NULL */
 	const char *member; /* of that field, or NULL if the field applies as a whole */
+	const char *part;   /* a value with entries lifts the guard only if it has this one; may be
+			       NULL */
 	const char *key;    /* if there is no field: the operation's key in the document */
 	/* The field of a rule that makes the guard hold even where the path is the author's choice,
 	 * as with a documented operation's backendPath or a rollback. May be NULL. */

@@ -25,6 +25,7 @@ struct replacement {
 	struct place weak;
 	const struct setting_origin *strong;
 	enum reach reach;
+	bool is_declared; /* `weak` is in an operation of the document */
 };
 
 /* ---- values ---- */
@@ -95,6 +96,19 @@ bool guards_are_in_ranges(const struct json *value)
 
 /* ---- reports ---- */
 
+/* An author may be unable to edit the document, and then needs another way to lift its guard. */
+static const char *other_lifting_describe(const struct replacement *r)
+{
+	struct arena *a = r->m->reader.a;
+
+	if (!r->op)
+		return ", or with an overlay";
+	if (!r->is_declared)
+		return "";
+	return arena_printf(
+		a, ", or put a rule with %s before that one", guard_lifting_line(a, r->row->field));
+}
+
 /* Reports that the guard `name` is lost, which is written at `lost`. */
 static void guard_report(const struct replacement *r, struct place lost, const char *name)
 {
@@ -114,9 +128,7 @@ static void guard_report(const struct replacement *r, struct place lost, const c
 		      : "the gateway refuses all calls",
 		"\"%.100s\" would not apply, because %s replaces the whole value; to keep it, repeat it %s; to lift it, remove it here%s",
 		name, by, r->reach == REACH_WIDER ? "there or in a later, narrower rule" : "there",
-		r->op ? arena_printf(a, ", or put a rule with %s before that one",
-				guard_lifting_line(a, r->row->field))
-		      : ", or with an overlay");
+		other_lifting_describe(r));
 	if (r->op)
 		operation_refuse(r->m, r->op);
 	else
@@ -262,14 +274,14 @@ static void replacement_check(
 	const size_t weak_width = r.op ? rule_width(rule, r.op) : 0;
 
 	r.weak = weak;
+	r.is_declared = !rule;
 	r.reach = REACH_EQUAL;
 	if (strong_width != weak_width)
 		r.reach = strong_width < weak_width ? REACH_NARROWER : REACH_WIDER;
 	r.row->check_replacement(&r);
 }
 
-/* Returns whether the value lifts the guards of all weaker sources on purpose. */
-static bool value_lifts_all(const struct json *value)
+bool guards_are_lifted_by(const struct json *value)
 {
 	return !json_first(value) ||
 	       (list_admits_all(json_get(value, "allow")) && !guards_are_in_ranges(value));
@@ -286,7 +298,7 @@ static void setting_check(
 	const struct replacement r = { m, op, row, .strong = origins.at[0] };
 
 	vec_foreach (const struct setting_origin *, origin, &origins) {
-		if (value_lifts_all(origin->place.at))
+		if (guards_are_lifted_by(origin->place.at))
 			return;
 		if (origin != r.strong && !origin->value)
 			replacement_check(r, origin->place, origin->rule);

@@ -13,6 +13,9 @@ void guards_check_sources(struct model *m);
 bool guards_are_declared(
 	struct reader *r, const struct model_operation *op, const struct setting_row *row);
 
+/* Returns whether the value lifts the guards of all weaker sources on purpose. */
+bool guards_are_lifted_by(const struct json *value);
+
 /* The rows of single settings name the functions below (setting/row.h). */
 
 bool guards_are_in_value(const struct json *value);

@@ -248,6 +248,40 @@ static const struct model_rule *rule_at(const struct model *m, size_t i)
 			      : &((const struct model_route *)m->routes.at[i - m->rules.n])->rule;
 }
 
+/* Returns whether a wider rule replaces a guard that has no parts, such as `hidden`. guards.c
+ * judges the other guards. */
+static bool guard_is_overrun(
+	const struct row_check *c, const struct model_rule *rule, const struct model_rule *winner)
+{
+	const struct setting_row *row = c->row;
+
+	return row->restricts && !row->check_replacement &&
+	       row->restricts(json_get(rule->place.at, row->field)) && !winner->is_route &&
+	       rule_covers(winner, rule) && !rule_covers(rule, winner);
+}
+
+static void guard_refuse(
+	const struct row_check *c, size_t i, struct place p, const struct model_rule *winner)
+{
+	struct model *first = c->models->at[0];
+
+	reader_refuse_edit(&first->reader, "GuardDropped", p,
+		"the gateway refuses the calls that it is meant for",
+		"would not apply, because the wider rule %s replaces it; to keep it, put it into a rule after that one; to lift it, remove it here",
+		winner->place.path);
+	vec_foreach (struct model *, m, c->models)
+		vec_foreach (const struct model_operation *, op, &rule_at(m, i)->operations)
+			operation_refuse(m, op);
+}
+
+/* Such a value has its effect even if a later rule replaces it. */
+static bool value_lifts_declared_guard(struct model *m, const struct model_operation *op,
+	const struct setting_row *row, const struct json *value)
+{
+	return row->restricts && row->check_replacement && guards_are_lifted_by(value) &&
+	       (json_get(op->place.at, row->name) || guards_are_declared(&m->reader, op, row));
+}
+
 /* Checks the row's setting in rule i. */
 static void setting_check(struct row_check *c, size_t i)
 {
@@ -262,8 +296,9 @@ static void setting_check(struct row_check *c, size_t i)
 		const struct model_rule *rule = rule_at(m, i);
 
 		vec_foreach (const struct model_operation *, op, &rule->operations)
-			if (!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
-				    &fate))
+			if (value_lifts_declared_guard(m, op, c->row, p.at) ||
+				!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
+					&fate))
 				return;
 		if (fate.winner && !fate.winner->is_route && rule->operations.n > 0)
 			fate_add_future(c, m, rule, &fate);
@@ -273,6 +308,8 @@ static void setting_check(struct row_check *c, size_t i)
 
 	if (fate.obstacle && replaced.at == p.at)
 		reader_warn(r, "InvalidRule", p, "has no effect, because %s", fate.obstacle);
+	else if (fate.winner && replaced.at && guard_is_overrun(c, rule_at(first, i), fate.winner))
+		guard_refuse(c, i, p, fate.winner);
 	else if (fate.winner && replaced.at)
 		replacement_warn(r, rule_at(first, i), replaced, fate.winner);
 }

@@ -44,6 +44,39 @@ FAULTS = {
         {"GET /a/b/x": 403},
         [route("/a/*", headers={"request": {"remove": ["X-User"]}}), route("/a/b/*")],
     ),
+    "a header that is set instead of removed": Fault(
+        'lacks the rule for the request header "X-User"',
+        {"GET /a/b/x": 403},
+        [
+            route("/a/*", headers={"request": {"remove": ["X-User"]}}),
+            route("/a/b/*", headers={"request": {"set": {"X-Team": "shop"}}}),
+        ],
+    ),
+    "a range that is denied instead of allowed": Fault(
+        "lacks the source ranges",
+        {"GET /a/b/x": 403},
+        [route("/a/*", sourceRanges=OFFICE), route("/a/b/*", sourceRanges={"deny": ["198.51.100.0/24"]})],
+    ),
+    "an operation with its own scope": Fault(
+        'add scopes: ["read","shop"] to a rule with match: "GET /a/x" in spec.operations, '
+        'or make it an exception with scopes: ["read"]',
+        {"GET /a/x": 403},
+        [route("/a/*", undocumented=True, scopes=["shop"])],
+        paths={"/a/x": get(security=[{"staff": ["read"]}])},
+    ),
+    **{
+        f"{name} before a wider rule": Fault(
+            f"{name}: would not apply, because the wider rule",
+            {"GET /a": 403, "GET /b": 200},
+            rules=[{"match": "GET /a", name: guard}, {"match": "*", name: other}],
+            paths={"/a": get(), "/b": get()},
+        )
+        for name, guard, other in (
+            ("security", ["admins"], ["staff"]),
+            ("hidden", True, False),
+            ("respond", {"status": 410}, {}),
+        )
+    },
     "replaced claims": Fault(
         '"role" would not apply',
         {"GET /a": 403, "GET /b": 200},

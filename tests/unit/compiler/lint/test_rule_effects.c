@@ -298,7 +298,7 @@ static void the_fields_of_routes_are_checked_like_rules(void **state UNUSED)
 			"operations[0].open: has no effect, because the routes decide" },
 		{ ROUTES(A("retries: 1")) RULES("{match: /a/*, retries: 2}"),
 			"routes[0].retries: has no effect, because the rule spec.operations[0] " },
-		{ ROUTES(A("hidden: true") B("")) RULES(ALL("hidden: false")),
+		{ ROUTES(A("hidden: false") B("")) RULES(ALL("hidden: true")),
 			"routes[0].hidden: " },
 		{ ROUTES(A("rateLimits: []") BELOW_A("rateLimits: [a]")),
 			"routes[0].rateLimits: " },

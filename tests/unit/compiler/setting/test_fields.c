@@ -50,7 +50,7 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 		{ "{'operations':[" OPEN ",{'match':'add','open':false}],'security':['s']}", NULL },
 		{ "{'operations':[" OPEN "],'security':['s']}", "add rules with open: false" },
 		{ "{'operations':[{'match':'add','open':false}," OPEN "]}",
-			"move that rule to the top" },
+			"put it into a rule after that one" },
 		{ "{'operations':[{'match':'add','validation':{'requests':'none'}},{'match':'*','validation':{'responses':'none'}}]}",
 			NULL },
 		{ "{'operations':[{'match':'*','tool':{'enabled':true}}]}",
