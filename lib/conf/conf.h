@@ -44,6 +44,7 @@ const char *conf_object_name(enum conf_object o); /* "controller-config", … */
 /* ConfigMap of the operator's namespace: what is wrong with the configuration, and the last valid
  * value of every key. Written by security-svc, read by all services. */
 #define CONF_STATUS "operator-status"
+#define CONF_STATUS_VERSION "OperatorVersion"
 
 /* Credentials in the form of the first releases: Secret with username and password. Which Secret is
  * to be used is conf.registry.secret; it is not part of the configuration. */
@@ -294,8 +295,8 @@ bool conf_host_is_allowed(
 struct json *conf_valid(struct arena *a, const struct conf_input *in, enum conf_object o);
 
 /* The data of ConfigMap operator-status: ConfigurationValid, EveryKeyHasEffect and SecureDefaults,
- * each "True" or "False" and, on lines of their own, which keys and why; and conf_valid of every
- * object. Total. */
+ * each "True" or "False" and, on lines of their own, which keys and why; the version; and
+ * conf_valid of every object. Total. */
 struct json *conf_report(struct arena *a, const struct conf_input *in);
 
 /* A key of that object that is known but has no effect in this version. */

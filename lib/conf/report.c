@@ -1,6 +1,7 @@
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/version.h"
 #include "lib/conf/conf.h"
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
@@ -167,6 +168,7 @@ struct json *conf_report(struct arena *a, const struct conf_input *in)
 	json_set_str(a, report, "ConfigurationValid", verdict(&invalid));
 	json_set_str(a, report, "EveryKeyHasEffect", verdict(&unused));
 	json_set_str(a, report, "SecureDefaults", secure_defaults(a, &c));
+	json_set_str(a, report, CONF_STATUS_VERSION, APIM_VERSION);
 	add_kept(a, report, in);
 	return report;
 }

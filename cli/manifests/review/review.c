@@ -11,6 +11,8 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/version.h"
+#include "lib/json/json.h"
 #include "lib/plan/conditions.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -57,7 +59,7 @@ static void service_result_report(void *arg, const struct plan *p)
 
 	r->object = p->world->root_ref;
 	checks_report(r, p, NULL);
-	if (r->object.kind != KIND_SECURITY)
+	if (r->object.kind != KIND_SECURITY || r->cluster->runs_this_version)
 		return;
 	findings_init(&ignored, p->arena);
 	security_decode(p->arena, p->world->root, &s, &ignored);
@@ -70,8 +72,13 @@ void review_installation(struct arena *a, struct cluster *c, struct toolkit_diag
 		.object = { KIND_CONFIG_MAP, c->system_ns, conf_object_name(CONF_CONTROLLER) },
 		.arena = a,
 		.diagnostics = ret };
+	const struct json *status =
+		cluster_get(c, (struct ref){ KIND_CONFIG_MAP, c->system_ns, CONF_STATUS });
 
-	changes_of_installation(&r);
+	c->runs_this_version =
+		str_eq(json_get_str(json_get(status, "data"), CONF_STATUS_VERSION), APIM_VERSION);
+	if (!c->runs_this_version)
+		changes_of_installation(&r);
 	cluster_run_services(c, service_result_report, &r);
 }
 
@@ -104,6 +111,6 @@ void review_gateway(
 	checks_report(&r, p, COND_DOCUMENT_WARNINGS);
 	if (build.is_compiled)
 		warnings_report(&r, &in, &build);
-	if (root.kind == KIND_API)
+	if (root.kind == KIND_API && !c->runs_this_version)
 		changes_of_api(&r, &in, build.contract);
 }
