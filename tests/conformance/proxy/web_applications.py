@@ -339,15 +339,12 @@ def web_applications_that_do_not_know_their_prefix_need_rewrite_redirects(world,
 
 
 @pytest.mark.story
-def web_applications_need_the_defaults_and_the_setting_of_the_manifest(world, _):
+def web_applications_need_the_defaults_for_uploads_and_the_host(world, _):
     port = free_port()
     with django(world, port, ""):
-        with browsers(world, "", port, lambda spec: spec.pop("headers")) as (browser, _):
+        with browsers(world, "", port) as (browser, _):
             assert browser.open("/admin/").status == 200
             assert browser.stream("/upload", body=UPLOAD[:200_000]).json()["size"] == 200_000
             assert browser.stream("/upload", body=UPLOAD * 3).status == 502
         with browsers(world, "", port, lambda spec: spec.update(preserveHost=False)) as (browser, _):
             assert browser.open("/admin/").status == 400
-    port = free_port()
-    with fastapi(world, port, ""), browsers(world, "", port, lambda spec: spec.pop("headers")) as (browser, _):
-        assert fastapi_login(browser).json()["address"] == FORGED

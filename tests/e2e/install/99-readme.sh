@@ -21,11 +21,12 @@ block() {
 type_in() { env -C "$TMP" bash -eo pipefail -c "$(cat)"; }
 runs() { block "$1" | type_in; }
 backend
+for name in web billing-app billing-v2-app; do k expose deployment products --name=$name --port=80 --target-port=8080 >/dev/null; done
 
 page=README.md
 block 'name: catalog' >"$TMP/catalog.yaml"
 now "the partner's fourth call gets 429" prints "$(block '200 200')" runs 'apply -f catalog.yaml'
-block 'name: shop' | sed 's/orders-app:8000\|web:3000/products/; s|backendPath: /v1|backendPath: |' >"$TMP/shop.yaml"
+block 'name: shop' | sed 's/orders-app:8000/products/; s/web:3000/web/; s|backendPath: /v1|backendPath: |' >"$TMP/shop.yaml"
 k apply -f "$TMP/shop.yaml" >/dev/null
 within 180 "the list of products is public" request 200 shop /api/products
 now "and the rest of the API is not" request 401 shop /api/orders
@@ -57,7 +58,6 @@ page=docs/how-to/put-apis-on-one-host.md
 openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example -addext subjectAltName=DNS:shop.example \
 	-keyout "$TMP/tls.key" -out "$TMP/tls.crt" 2>/dev/null
 runs 'create secret' >/dev/null
-for name in web billing-app billing-v2-app; do k expose deployment products --name=$name --port=80 --target-port=8080 >/dev/null; done
 for text in 'kind: SharedGateway' '{name: site}' '{name: billing}' '{name: billing-v2}'; do block "$text" | k apply -f - >/dev/null; done
 now "the site and both versions are ready on one host" prints 'billing-v2  *True  *https://shop.example/billing/v2' runs 'apictl wait'
 printf 'cacert=%s\nresolve=shop.example:443:%s\n' "$TMP/tls.crt" "$(address site)" >"$HOME/.curlrc"
