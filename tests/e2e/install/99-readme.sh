@@ -41,6 +41,7 @@ k patch security partners --type=merge -p '{"spec": {"consumers": []}}' >/dev/nu
 within 30 "the key ends with the contract" prints '^HTTP/2 401' runs 'apictl wait'
 k delete api catalog shop >/dev/null
 
+page=README.md
 production=$NS-production
 kubectl create namespace "$production" >/dev/null
 afterwards "kubectl delete namespace $production --wait=false"
