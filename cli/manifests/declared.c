@@ -210,8 +210,15 @@ const char *declared_refusal(const struct cluster *c, struct ref api, const char
 	if (!in.scanned)
 		return declared_error(&in);
 	struct toolkit_inputs declared = declared_inputs(c, &in);
+	struct json *missing = json_array(c->arena);
 
-	declared_complete(&in, &declared, json_array(c->arena));
+	declared_complete(&in, &declared, missing);
+	/* The operator would roll these documents out, and the calls of that tier would fail. */
+	json_foreach (object, missing)
+		if (str_starts(json_str(object), "RateLimiting "))
+			return arena_printf(c->arena,
+				"there is no %.100s of type advance, so calls would get status 500; create it first",
+				json_str(object));
 	return toolkit_compile(c->arena, &declared, &found) ? NULL
 							    : diagnostics_errors(c->arena, &found);
 }

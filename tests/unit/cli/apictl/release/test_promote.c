@@ -346,6 +346,22 @@ static void an_unfit_target_is_refused_before_any_write(void **state UNUSED)
 	}
 }
 
+static void a_tier_that_the_target_lacks_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{}");
+	const char *limits =
+		"'data':{'policies.yaml':'resourcePolicies: [silver: {count: 5, unitTime: 1, timeUnit: min}]'}";
+
+	served_put(v1, "ConfigMap", "policy-configmap", limits);
+	served_document(v1, "v1", "x-wso2-throttling-tier: silver");
+	sharing_settle(v1);
+	production(a, "{}");
+	assert_refused(v1, "there is no RateLimiting silver");
+	served_put(s, "ConfigMap", "policy-configmap", limits);
+	promote(v1);
+}
+
 static void only_what_the_source_serves_is_promoted(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -427,6 +443,7 @@ int main(void)
 		cmocka_unit_test(a_member_is_promoted_without_a_pin),
 		cmocka_unit_test(a_member_and_an_api_with_only_routes_can_be_the_source),
 		cmocka_unit_test(an_unfit_target_is_refused_before_any_write),
+		cmocka_unit_test(a_tier_that_the_target_lacks_is_refused),
 		cmocka_unit_test(only_what_the_source_serves_is_promoted),
 		cmocka_unit_test(a_release_that_the_operator_refuses_is_undone),
 		cmocka_unit_test(the_next_run_finishes_a_promotion_that_timed_out),
