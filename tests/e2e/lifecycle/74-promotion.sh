@@ -92,6 +92,7 @@ k patch ratelimiting plan --type=merge -p '{"spec": {"requestCount": {"limit": 1
 within 90 "an edit in production reaches the promoted gateway" revised store "$before"
 
 store tested /second >"$TMP/store.yaml"
+echo '{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store-swagger}}}' >"$TMP/api.yaml"
 now "the page's commands check a second release, and deploy it to staging" page_run 1
 now "production does not have it yet" lacks_operation /second
 now "it is promoted" page_run 2
