@@ -123,7 +123,7 @@ def customer_reaches_the_limit(customer: Person) -> str:
 def customer_asks_for_more(customer: Person) -> None:
     customer.click("Try it", "button")
     customer.click("Get a larger plan", CONSOLE + "//button")
-    customer.write("dialog textarea", REASON)
+    customer.write("dialog textarea[maxlength]", REASON)
     customer.picture("customer-request")
     assert "Unlimited" not in customer.confirm()
     customer.see("Your request for Business waits for approval")
@@ -260,6 +260,7 @@ def main() -> None:
                 entry
                 for entry in person.driver.get_log("browser")
                 if entry["level"] == "SEVERE" and entry["source"] != "network"
+                if "/realms/shop/" not in entry["message"]  # the scripts of Keycloak's pages are not ours
             ]
             assert not errors, errors
     finally:
