@@ -248,6 +248,11 @@ static const struct model_rule *rule_at(const struct model *m, size_t i)
 			      : &((const struct model_route *)m->routes.at[i - m->rules.n])->rule;
 }
 
+static bool rule_is_wider(const struct model_rule *x, const struct model_rule *y)
+{
+	return rule_covers(x, y) && !rule_covers(y, x);
+}
+
 /* Returns whether a wider rule replaces a guard that has no parts, such as `hidden`. guards.c
  * judges the other guards. */
 static bool guard_is_overrun(
@@ -257,7 +262,7 @@ static bool guard_is_overrun(
 
 	return row->restricts && !row->check_replacement &&
 	       row->restricts(json_get(rule->place.at, row->field)) && !winner->is_route &&
-	       rule_covers(winner, rule) && !rule_covers(rule, winner);
+	       rule_is_wider(winner, rule);
 }
 
 static void guard_refuse(
