@@ -93,7 +93,8 @@ static bool schema_restricts_text(struct reader *r, const struct json *schema)
 	return restricts && !schema_is_file(r, s);
 }
 
-/* A type may come again, with another charset or from a joined operation. NULL: it is refused. */
+/* Adds a media type to the body, and returns NULL if that type is refused. A type may occur again,
+ * with another charset or from a joined operation. */
 static struct media *add_media(struct bodies *b, struct reader *r, struct body *to, struct place p,
 	const char *key, struct place schema)
 {
