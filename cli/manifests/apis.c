@@ -85,12 +85,14 @@ static bool problem_is_unreadable_document(const struct inputs *in, const struct
 				       str_eq(p->reason, REASON_AMBIGUOUS_DEFINITION));
 }
 
-const struct cluster *api_resolve(struct manifest_set *set, const struct manifest *api,
-	struct inputs *ret, struct toolkit_diagnostics *d)
+const struct cluster *api_resolve(struct arena *a, struct manifest_set *set,
+	const struct manifest *api, struct inputs *ret, struct toolkit_diagnostics *d)
 {
 	struct reader r = { .a = set->a, .diagnostics = d, .document = api->file };
-	const struct cluster *c = cluster_for(set, ref_of(api->object).ns);
+	struct cluster *c = arena_alloc(a, sizeof(*c));
 
+	*c = *cluster_for(set, ref_of(api->object).ns);
+	c->arena = a;
 	cluster_read_api(c, cluster_ref(api->object), ret);
 	manifests_check_configmaps(&r, &set->index, ref_of(api->object).ns, &ret->api);
 	vec_foreach (const struct problem *, p, &ret->problems)
@@ -140,20 +142,6 @@ static void variables_check_endpoints(struct api_checker *k, const struct toolki
 				"%.100s matches no endpoint of the documents; its name changes with their title and version",
 				e->name);
 	}
-}
-
-/* Copies diagnostics to the reader. Those that name no document are attributed to its file. */
-static void diagnostics_add(
-	struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings)
-{
-	vec_foreach (struct toolkit_diagnostic *, d, &more->list) {
-		if (!*d->document)
-			d->document = r->document;
-		if (with_warnings || d->severity == TOOLKIT_ERROR)
-			vec_add(r->a, &r->diagnostics->list, d);
-	}
-	r->diagnostics->errors += more->errors;
-	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }
 
 /* Repeats the operator's warnings about the Secrets of spec.backendSecrets, and finds a backend
@@ -222,7 +210,7 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 		toolkit_check_inputs(k->r.a, &in, &scan);
 	if (scan.diagnostics.errors == 0)
 		contract_check(k, c, in, &scan.diagnostics);
-	diagnostics_add(&k->r, &scan.diagnostics, true);
+	reader_add_all(&k->r, &scan.diagnostics, true);
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		vec_add(k->r.a, &k->r.diagnostics->notes,
 			arena_printf(k->r.a, "note: %s: %s", k->place.path, note));
@@ -374,7 +362,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 		.place = manifest_place(set->a, m),
 		.notes = set->notes };
 	const bool has_image = !str_empty(json_str(json_path(m->object, "spec", "image", NULL)));
-	const struct cluster *c = api_resolve(set, m, &k.in, ret);
+	const struct cluster *c = api_resolve(set->a, set, m, &k.in, ret);
 	const bool is_valid =
 		k.in.scanned && documents_check(&k, c, has_image) == 0 && inputs_are_valid(&k.in);
 	struct build build = { 0 };
@@ -383,7 +371,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	 * they depend on objects that may exist only in the real cluster. */
 	if (is_valid && set->notes && !has_image)
 		build_compile(&k.in, false, &build);
-	diagnostics_add(&k.r, &build.diagnostics, false);
+	reader_add_all(&k.r, &build.diagnostics, false);
 	findings_check(&k);
 	name_check(&k, c);
 	member_paths_check(&k, members);

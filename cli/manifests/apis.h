@@ -22,10 +22,10 @@ struct manifest_set {
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
 	struct toolkit_diagnostics *ret);
 
-/* Reads the API's inputs, and returns its in-memory cluster. Missing or unreadable documents are
- * reported in *d. */
-const struct cluster *api_resolve(struct manifest_set *set, const struct manifest *api,
-	struct inputs *ret, struct toolkit_diagnostics *d);
+/* Reads the API's inputs into `a`, and returns its in-memory cluster. Missing or unreadable
+ * documents are reported in *d, which uses the set's arena. */
+const struct cluster *api_resolve(struct arena *a, struct manifest_set *set,
+	const struct manifest *api, struct inputs *ret, struct toolkit_diagnostics *d);
 
 /* Checks the documents and settings of each API, and returns the number of APIs. If with_objects is
  * set, referenced objects are checked too, and a missing one produces a note. */

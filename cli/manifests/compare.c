@@ -24,35 +24,36 @@ static struct map versions_index(struct arena *a, const struct vec *versions)
 	return index;
 }
 
-static void versions_compare(struct arena *a, const struct version *old,
-	const struct version *fresh, struct toolkit_diagnostics *ret)
+static void versions_compare(struct arena *a, const struct version *before,
+	const struct version *after, struct toolkit_diagnostics *ret)
 {
-	struct toolkit_diagnostics found = { 0 };
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct reader r = { .a = a, .diagnostics = ret, .document = after->file };
+	struct toolkit_diagnostics unreadable = { 0 }, changes = { 0 };
+	const struct version old = version_resolve(scratch, before, &unreadable);
+	const struct version fresh = version_resolve(scratch, after, &unreadable);
 
-	toolkit_diff(a, &old->inputs, &fresh->inputs, &found, NULL);
-	vec_foreach (struct toolkit_diagnostic *, d, &found.list) {
-		if (!*d->document)
-			d->document = fresh->file;
-		vec_add(a, &ret->list, d);
-	}
-	ret->errors += found.errors;
-	ret->warnings += found.warnings;
-	address_compare(a, old, fresh, ret);
-	lockouts_warn(a, old, fresh, ret);
+	reader_add_all(&r, &unreadable, true);
+	if (unreadable.errors > 0)
+		return;
+	toolkit_diff(scratch, &old.inputs, &fresh.inputs, &changes, NULL);
+	reader_add_all(&r, &changes, true);
+	address_compare(a, &old, &fresh, ret);
+	lockouts_warn(a, &old, &fresh, ret);
 }
 
 void compare_files(struct arena *a, const struct vec *before, const struct vec *after,
 	struct toolkit_diagnostics *ret)
 {
-	const struct vec olds = versions_find(a, before, ret), news = versions_find(a, after, ret);
+	const struct vec olds = versions_find(a, before), news = versions_find(a, after);
 	const struct map successors = versions_index(a, &news);
 
-	if (olds.n == 0 || news.n == 0)
+	if (olds.n == 0 || news.n == 0) {
 		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
 			"NotCompared", (struct place){ .path = "" },
 			"one side has no OpenAPI document and no API; check both paths");
-	if (ret->errors > 0)
 		return;
+	}
 	vec_foreach (const struct version *, old, &olds) {
 		/* If each side has only one API, compare the two even if their names differ. */
 		const struct version *fresh =

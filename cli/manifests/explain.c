@@ -115,7 +115,7 @@ struct json *explain_paths(struct arena *a, const struct vec *paths,
 		return NULL;
 	}
 	manifests_check(a, &manifests, TOOLKIT_ERROR, &diagnostics);
-	c = api_resolve(&set, api, &in, &diagnostics);
+	c = api_resolve(a, &set, api, &in, &diagnostics);
 	report_print(a, &diagnostics);
 	if (diagnostics.errors == 0)
 		return inputs_explain(c, &in, call, notes, err);

@@ -29,8 +29,9 @@ struct candidate {
 static void candidates_add(
 	struct arena *a, const struct version *v, struct vec *to, struct toolkit_diagnostics *ret)
 {
-	const struct toolkit_inputs *in = &v->inputs;
+	struct toolkit_inputs *in = arena_alloc(a, sizeof(*in));
 
+	*in = version_resolve(a, v, ret).inputs;
 	for (size_t i = 0; i < in->n_documents; i++) {
 		struct model *m = openapi_read(a, &in->documents[i], in, ret);
 		const char *name = basename(in->documents[i].name);
@@ -60,7 +61,7 @@ static bool candidates_read(struct arena *a, const char *folder, struct vec *ret
 	vec_foreach (struct toolkit_document *, file, &all)
 		if (file->n > 0)
 			vec_add(a, &files, file);
-	versions = versions_find(a, &files, diagnostics);
+	versions = versions_find(a, &files);
 	vec_foreach (const struct version *, v, &versions)
 		candidates_add(a, v, ret, diagnostics);
 	if (diagnostics->errors == 0)

@@ -17,26 +17,40 @@ static void documents_add(struct arena *a, const struct vec *files, struct vec *
 		vec_add(a, versions, v);
 }
 
-struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret)
+struct vec versions_find(struct arena *a, const struct vec *files)
 {
-	struct vec manifests = { 0 }, versions = { 0 };
+	struct vec *manifests = arena_alloc(a, sizeof(*manifests)), versions = { 0 };
 	const struct vec plain =
-		files_sort(a, files, &manifests, &(struct toolkit_diagnostics){ 0 });
-	struct manifest_set set = { a, .manifests = &manifests };
+		files_sort(a, files, manifests, &(struct toolkit_diagnostics){ 0 });
+	struct manifest_set *set = arena_alloc(a, sizeof(*set));
 
-	vec_foreach (const struct manifest *, m, &manifests) {
+	*set = (struct manifest_set){ a, .manifests = manifests };
+	vec_foreach (const struct manifest *, m, manifests) {
 		if (!manifest_is_api(m))
 			continue;
 		struct version *v = arena_alloc(a, sizeof(*v));
-		struct inputs *in = arena_alloc(a, sizeof(*in));
-		const struct cluster *c = api_resolve(&set, m, in, ret);
 
-		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, in),
-			in->api.shared_gateway,
-			in->api.ingress_hostname || in->api.http_route.is_set, c, in };
+		*v = (struct version){ ref_of(m->object), m->file, m, .set = set };
 		vec_add(a, &versions, v);
 	}
 	if (versions.n == 0)
 		documents_add(a, &plain, &versions);
 	return versions;
+}
+
+struct version version_resolve(
+	struct arena *a, const struct version *v, struct toolkit_diagnostics *ret)
+{
+	struct version whole = *v;
+
+	if (!v->manifest)
+		return whole;
+	struct inputs *in = arena_alloc(a, sizeof(*in));
+
+	whole.cluster = api_resolve(a, v->set, v->manifest, in, ret);
+	whole.resolved = in;
+	whole.inputs = declared_inputs(whole.cluster, in);
+	whole.shared_gateway = in->api.shared_gateway;
+	whole.has_route = in->api.ingress_hostname || in->api.http_route.is_set;
+	return whole;
 }

@@ -7,11 +7,17 @@
 
 struct cluster;
 struct inputs;
+struct manifest;
+struct manifest_set;
 
 /* One version of an API, as a set of files defines it. */
 struct version {
-	struct ref ref;	  /* without a name if the files have only documents */
-	const char *file; /* the file of its manifest */
+	struct ref ref;			 /* without a name if the files have only documents */
+	const char *file;		 /* the file of its manifest */
+	const struct manifest *manifest; /* NULL if the files have only documents */
+	struct manifest_set *set;
+
+	/* The other members are valid in the result of version_resolve. */
 	struct toolkit_inputs inputs;
 	const char *shared_gateway; /* NULL if it has its own pods */
 	bool has_route;		    /* its manifest asks for an Ingress or an HTTPRoute */
@@ -23,6 +29,11 @@ struct version {
 };
 
 /* Returns a struct version for each API in a list of struct toolkit_document. */
-struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret);
+struct vec versions_find(struct arena *a, const struct vec *files);
+
+/* Reads the version's documents and settings into `a`, so that a caller with many versions need not
+ * hold all of them. The diagnostics use the arena of versions_find. */
+struct version version_resolve(
+	struct arena *a, const struct version *v, struct toolkit_diagnostics *ret);
 
 #endif

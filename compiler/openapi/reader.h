@@ -58,6 +58,10 @@ void reader_refuse_edit(struct reader *r, const char *code, struct place p, cons
 /* Adds a note about the document or field at p. Unlike a warning, a note fails no strict check. */
 void reader_note(struct reader *r, struct place p, const char *text);
 
+/* Copies diagnostics into the reader's arena and list. Those that name no document get the
+ * reader's. */
+void reader_add_all(struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings);
+
 /* These functions return whether a code has been reported, so that a warning is not repeated for
  * every operation. The second considers only paths that end with the key. */
 bool reader_has_reported(const struct reader *r, const char *code);
