@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "cli/manifests/apis.h"
-#include "cli/manifests/compare.h"
+#include "cli/manifests/diff/compare.h"
 #include "cli/manifests/files.h"
 #include "cli/manifests/logs.h"
 #include "cli/manifests/overlay_files.h"

@@ -5,7 +5,7 @@
 #include "cli/apictl/portal/lookup.h"
 #include "cli/apictl/portal/session.h"
 #include "cli/manifests/commands.h"
-#include "cli/manifests/compare.h"
+#include "cli/manifests/diff/compare.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
 #include "lib/base/span.h"

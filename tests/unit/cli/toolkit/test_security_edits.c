@@ -1,5 +1,5 @@
 /* A new field of a Security needs a decision on whether its edits can lock out a caller. */
-#include "cli/manifests/security_edits.h"
+#include "cli/manifests/diff/security_edits.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -21,7 +21,7 @@ static void fields_check(struct arena *a, const char *prefix, const struct json 
 		else if (json_get(member, "properties"))
 			fields_check(a, arena_printf(a, "%s.", path), member);
 		else if (!security_edits_know_field(path))
-			fail_msg("add %s to a table in cli/manifests/security_edits.c", path);
+			fail_msg("add %s to a table in cli/manifests/diff/security_edits.c", path);
 	}
 }
 

@@ -1,10 +1,10 @@
-#include "cli/manifests/compare.h"
+#include "cli/manifests/diff/compare.h"
 
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
-#include "cli/manifests/address.h"
 #include "cli/manifests/declared.h"
-#include "cli/manifests/lockouts.h"
+#include "cli/manifests/diff/address.h"
+#include "cli/manifests/diff/lockouts.h"
 #include "cli/manifests/versions.h"
 #include "compiler/openapi/model.h"
 #include "lib/api/object.h"

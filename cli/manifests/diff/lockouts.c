@@ -1,7 +1,7 @@
-#include "cli/manifests/lockouts.h"
+#include "cli/manifests/diff/lockouts.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "cli/manifests/security_edits.h"
+#include "cli/manifests/diff/security_edits.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/openapi/reader.h"
 #include "lib/api/apipolicy.h"

@@ -1,6 +1,6 @@
 /* A caller is locked out if no entry of the new Security accepts all that its entry of the old one
  * did. The tables below classify each field. */
-#include "cli/manifests/security_edits.h"
+#include "cli/manifests/diff/security_edits.h"
 
 #include "api-svc/inputs/inputs.h"
 #include "cli/manifests/declared.h"

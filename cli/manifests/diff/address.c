@@ -1,4 +1,4 @@
-#include "cli/manifests/address.h"
+#include "cli/manifests/diff/address.h"
 
 #include "api-svc/expose/service_port.h"
 #include "api-svc/expose/serving_pods.h"

@@ -1,6 +1,6 @@
 /* Finds the edits of manifests that change the address at which callers reach an API's Service. */
-#ifndef CLI_MANIFESTS_ADDRESS_H
-#define CLI_MANIFESTS_ADDRESS_H
+#ifndef CLI_MANIFESTS_DIFF_ADDRESS_H
+#define CLI_MANIFESTS_DIFF_ADDRESS_H
 
 #include "cli/manifests/versions.h"
 

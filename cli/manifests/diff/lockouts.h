@@ -1,7 +1,7 @@
 /* Finds the edits of manifests that lock callers out, although documents and settings are
  * unchanged. */
-#ifndef CLI_MANIFESTS_LOCKOUTS_H
-#define CLI_MANIFESTS_LOCKOUTS_H
+#ifndef CLI_MANIFESTS_DIFF_LOCKOUTS_H
+#define CLI_MANIFESTS_DIFF_LOCKOUTS_H
 
 #include "cli/manifests/versions.h"
 

@@ -1,6 +1,6 @@
 /* Finds the edits of a Security after which one of its callers is refused. */
-#ifndef CLI_MANIFESTS_SECURITY_EDITS_H
-#define CLI_MANIFESTS_SECURITY_EDITS_H
+#ifndef CLI_MANIFESTS_DIFF_SECURITY_EDITS_H
+#define CLI_MANIFESTS_DIFF_SECURITY_EDITS_H
 
 #include <stdbool.h>
 

@@ -1,6 +1,6 @@
 /* `toolkit diff` on documents, manifests, or views of a cluster. */
-#ifndef CLI_MANIFESTS_COMPARE_H
-#define CLI_MANIFESTS_COMPARE_H
+#ifndef CLI_MANIFESTS_DIFF_COMPARE_H
+#define CLI_MANIFESTS_DIFF_COMPARE_H
 
 #include "cli/manifests/cluster.h"
 #include "compiler/diff/diff.h"
