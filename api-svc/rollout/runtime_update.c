@@ -3,9 +3,11 @@
 #include "api-svc/image/pinned.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod/host_routing.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/validate/configuration.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -48,6 +50,9 @@ void runtime_update_apply(struct plan *p, const struct inputs *in)
 		!pod_of_template(a, json_path(live, "spec", "template", NULL),
 			names_gateway_container(a, in->name), &pod))
 		return;
+	/* Without these variables, the new runtime would trust the caller's Host and address. */
+	host_routing_fill(in, &pod);
+	configuration_fill_peer_check(in, &pod);
 	if (in->is_shared_gateway) {
 		runtime_fill(in, &pod);
 		rollout_id_renew(&pod);

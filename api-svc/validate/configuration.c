@@ -195,6 +195,12 @@ static const char *log_level(const struct conf *c)
 	return NULL;
 }
 
+void configuration_fill_peer_check(const struct inputs *in, struct pod *pod)
+{
+	if (serving_pods_of(in, NULL).checks_peer)
+		pod_add_variable(pod, "GATEWAY_CHECK_PEER", "1");
+}
+
 void configuration_fill(const struct inputs *in, struct pod *pod)
 {
 	const int64_t proxies = serving_pods_configured_proxies(in);
@@ -205,8 +211,7 @@ void configuration_fill(const struct inputs *in, struct pod *pod)
 	if (proxies > 0)
 		pod_add_variable(pod, "GATEWAY_TRUSTED_PROXIES",
 			arena_printf(in->arena, "%d", (int)proxies));
-	if (serving_pods_of(in, NULL).checks_peer)
-		pod_add_variable(pod, "GATEWAY_CHECK_PEER", "1");
+	configuration_fill_peer_check(in, pod);
 	if (!routes_allow_http(in))
 		pod_add_variable(pod, "GATEWAY_HTTPS_ONLY", "1");
 	if (in->conf.api_key_max_s > 0)

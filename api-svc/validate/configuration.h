@@ -10,4 +10,7 @@ void configuration_read(struct inputs *in);
 void configuration_need(const struct inputs *in, struct needs *n);
 void configuration_fill(const struct inputs *in, struct pod *pod);
 
+/* Adds only the variable that applies sourceRanges to the connection's address, if it is needed. */
+void configuration_fill_peer_check(const struct inputs *in, struct pod *pod);
+
 #endif

@@ -80,6 +80,31 @@ static void a_corrected_api_runs_its_own_image_again(void **state UNUSED)
 	served_assert_lacks(s, served_template(s), PINNED_CONTAINER);
 }
 
+/* The pods of an earlier release lack these variables, without which the new runtime would trust
+ * the caller's Host and X-Forwarded-For. */
+static void the_new_runtime_is_told_which_headers_it_cannot_trust(void **state UNUSED)
+{
+	static const char *const variables[] = { "GATEWAY_ROUTED_BY_HOST", "GATEWAY_CHECK_PEER" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	s->memory.unserved = KIND_ISTIO_GATEWAY;
+	served_configure(s, "controller-config", "{'trustedProxies':'1'}");
+	served_spec(s,
+		"{'basePath':'/','routes':[{'path':'/web/*','open':true,'backends':[{'url':'http://web'}]}]}");
+	served_settle(s);
+	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
+		served_assert_lacks(s, served_template(s), variables[i]);
+	s->memory.unserved = KIND_NONE;
+	served_configure(s, "controller-config", "{'trustedProxies':null}");
+	served_spec(s, SHARING_TYPO);
+	runtime_set(s, "g:2");
+	served_settle(s);
+	served_says(s, "Ready", "False");
+	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
+		served_assert_has(s, served_template(s), variables[i]);
+}
+
 static void policies_still_reach_the_new_pods(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -122,6 +147,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_running_image_and_settings_get_each_new_runtime),
 		cmocka_unit_test(a_corrected_api_runs_its_own_image_again),
+		cmocka_unit_test(the_new_runtime_is_told_which_headers_it_cannot_trust),
 		cmocka_unit_test(policies_still_reach_the_new_pods),
 		cmocka_unit_test(an_invalid_shared_gateway_gets_the_runtime_in_a_rollout),
 	};
