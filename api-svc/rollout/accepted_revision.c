@@ -34,14 +34,28 @@ static bool status_has_accepted(const struct inputs *in)
 	return true;
 }
 
+/* A stage lists the operations that each rule has matched, so its rules cannot be compared with
+ * those for other documents. */
+static const struct json *settings_without_rules(struct arena *a, const struct json *settings)
+{
+	struct json *copy = json_dup(a, settings);
+
+	json_remove(copy, "operations");
+	return copy;
+}
+
 static bool stage_has_revision(const struct inputs *in, struct stage stage)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct toolkit_inputs wanted = build_inputs(in);
+	const struct json *own = own_settings_of_fields(a, wanted.fields);
 	const struct json *stored = own_settings_of_stage(a, stage.text);
 	struct err ignored;
 
-	if (!stored || !json_equal(stored, own_settings_of_fields(a, wanted.fields)))
+	if (stored && history_is_switching(in))
+		return json_equal(
+			settings_without_rules(a, stored), settings_without_rules(a, own));
+	if (!stored || !json_equal(stored, own))
 		return false;
 	if (in->rollback.entry)
 		return true; /* its documents cannot be edited */
@@ -67,5 +81,5 @@ static bool gateway_has_revision(const struct inputs *in)
 
 bool revision_is_accepted(const struct inputs *in)
 {
-	return status_has_accepted(in) || history_is_switching(in) || gateway_has_revision(in);
+	return status_has_accepted(in) || gateway_has_revision(in);
 }

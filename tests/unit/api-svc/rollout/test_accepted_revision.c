@@ -159,6 +159,23 @@ static void a_rollback_and_its_end_are_no_edits(void **state UNUSED)
 	}
 }
 
+static void a_rollback_and_its_end_do_not_excuse_an_edit(void **state UNUSED)
+{
+	for (int is_member = 0; is_member <= 1; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = accepted(a, is_member);
+		const char *first = arena_dup(a, json_get_str(served_status(s, "image"), "digest"));
+
+		served_document(s, "v2", HOOK);
+		sharing_settle(s);
+		served_spec(s, arena_printf(a, "{'rollbackTo':'%s','timeoutSeconds':7}", first));
+		assert_true(is_edit(s));
+		sharing_settle(s);
+		served_spec(s, "{'rollbackTo':'','timeoutSeconds':8}");
+		assert_true(is_edit(s));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -168,6 +185,7 @@ int main(void)
 		cmocka_unit_test(undoing_an_invalid_edit_is_no_edit),
 		cmocka_unit_test(a_restore_without_the_status_is_no_edit),
 		cmocka_unit_test(a_rollback_and_its_end_are_no_edits),
+		cmocka_unit_test(a_rollback_and_its_end_do_not_excuse_an_edit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
