@@ -378,8 +378,6 @@ static void read_security(const struct world *w, struct inputs *in, const char *
  * NULL if there is none. */
 static const char *compromised_in_use(const struct inputs *in, const struct contract *c)
 {
-	if (!c) /* nothing was compiled, because spec.image does not match the documents */
-		return in->compromised.n > 0 ? in->compromised.at[0] : NULL;
 	vec_foreach (const char *, name, &in->compromised)
 		for (size_t i = 0; i < c->n_issuers; i++)
 			if (str_eq(c->issuers[i].security, name))
