@@ -133,6 +133,11 @@ static bool api_finish(struct cli *cli, const struct promotion *p, const struct 
 	return true;
 }
 
+static bool api_has_patch(struct arena *a, const struct json *api, const struct json *patch)
+{
+	return json_equal(api, json_merge_patch(a, api, patch));
+}
+
 /* Switches the API to the release, and leaves it in *ret once the operator has decided or the time
  * is up. */
 static bool trial_run(struct cli *cli, const struct args *args, const struct promotion *p,
@@ -146,10 +151,28 @@ static bool trial_run(struct cli *cli, const struct args *args, const struct pro
 		return false;
 	if (!outcome_await(cli, args, outcome_is_final, ret, err))
 		return err_wrap(err, "the promotion has begun; run the command again to finish it");
-	return json_equal(*ret, json_merge_patch(cli->arena, *ret, patch)) ||
+	return api_has_patch(cli->arena, *ret, patch) ||
 	       err_set(err, ERR_CONFLICT,
 		       "api \"%s\" was changed by someone else; if a GitOps tool manages the API, commit the output of --dry-run",
 		       args->name);
+}
+
+/* Restores the API as this run found it, and always fails. */
+static bool trial_undo(struct cli *cli, const struct promotion *p, const struct json *api,
+	const char *subject, struct err *err)
+{
+	struct arena *a = cli->arena;
+
+	if (api_has_patch(a, p->target, promotion_patch(a, p, PROMOTION_TRIAL)))
+		return outcome_fail(cli, api, "refused",
+			arena_printf(a,
+				"%s is refused, and cannot be undone because an earlier run began it; remove the cause and run the command again, or restore spec.image and spec.definition",
+				subject),
+			err);
+	if (!api_finish(cli, p, api, promotion_undo_patch(a, p), err))
+		return err_wrap(err, "%s is refused, and could not be undone", subject);
+	return outcome_fail(cli, api, "refused",
+		arena_printf(a, "%s is refused, and was undone", subject), err);
 }
 
 static bool promotion_carry_out(
@@ -161,12 +184,8 @@ static bool promotion_carry_out(
 
 	if (!trial_run(cli, args, p, &api, err))
 		return false;
-	if (outcome_is_refused(api)) {
-		if (!api_finish(cli, p, api, promotion_undo_patch(a, p), err))
-			return err_wrap(err, "%s is refused, and could not be undone", subject);
-		return outcome_fail(cli, api, "refused",
-			arena_printf(a, "%s is refused, and was undone", subject), err);
-	}
+	if (outcome_is_refused(api))
+		return trial_undo(cli, p, api, subject, err);
 	if (!outcome_is_served(api))
 		return outcome_fail(cli, api, "timeout",
 			arena_printf(

@@ -393,6 +393,22 @@ static void a_release_that_the_operator_refuses_is_undone(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void a_later_run_does_not_claim_to_undo_a_refused_promotion(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", "{}");
+
+	production(a, "{}");
+	sharing_hold_rollouts(true);
+	assert_false(promote_with(v1, (struct args){ .timeout = 0 }));
+	sharing_hold_rollouts(false);
+	served_configure(
+		s, "controller-config", "{'tenantIsolation':'true','imagesWithCredentials':'own'}");
+	sharing_settle(s);
+	assert_refused(v1, "an earlier run began it");
+	assert_null(strstr(err.msg, "was undone"));
+}
+
 static void the_next_run_finishes_a_promotion_that_timed_out(void **state UNUSED)
 {
 	for (int is_newer = 0; is_newer < 2; is_newer++) {
@@ -446,6 +462,7 @@ int main(void)
 		cmocka_unit_test(a_tier_that_the_target_lacks_is_refused),
 		cmocka_unit_test(only_what_the_source_serves_is_promoted),
 		cmocka_unit_test(a_release_that_the_operator_refuses_is_undone),
+		cmocka_unit_test(a_later_run_does_not_claim_to_undo_a_refused_promotion),
 		cmocka_unit_test(the_next_run_finishes_a_promotion_that_timed_out),
 		cmocka_unit_test(a_dry_run_prints_objects_that_promote_when_they_are_applied),
 	};
