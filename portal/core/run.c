@@ -155,6 +155,7 @@ static void reset_results(struct txn *t)
 	t->json = NULL;
 	t->incomplete = t->has_more = false;
 	t->batch = (struct vec){ .n = 0 };
+	t->blocked_apis = (struct map){ .n = 0 };
 }
 
 static void reply_with_error(struct txn *t, const struct err *err)

@@ -108,6 +108,8 @@ struct txn {
 	struct vec batch;    /* const char *: the handler's names for the items of this batch */
 	struct map finished; /* the set of those names from the batches that are written */
 
+	struct map blocked_apis; /* a cache of blocked_owners.c, which lasts for one run */
+
 	const struct clock_ops *clock;
 	const struct fetch_ops *fetch;
 	const struct totals_ops *usage;

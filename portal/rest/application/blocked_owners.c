@@ -47,28 +47,39 @@ static void owner_store(struct txn *t, const char *owner, const char *id, bool i
 	txn_put_config_map(t, stored, config_map_ref(t, id).name, data);
 }
 
-struct search {
-	const struct entry *entry;
-	bool is_found;
+/* The APIs to which one owner has a blocked subscription. */
+struct blocked_apis {
+	struct arena *arena;
+	struct vec ids; /* const char * */
 };
 
-static void block_find(void *arg, const struct application *app)
+static void blocks_collect(void *arg, const struct application *app)
 {
-	struct search *search = arg;
+	struct blocked_apis *blocked = arg;
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions)
-		if (entry_has_id(search->entry, s->api) && subscription_has_block(s))
-			search->is_found = true;
+		if (subscription_has_block(s) && !vec_has_str(&blocked->ids, s->api))
+			vec_add(blocked->arena, &blocked->ids, arena_dup(blocked->arena, s->api));
 }
 
-/* Searches the text first, because lists ask this for each of their rows. */
+/* Reads each owner's applications only once, because lists ask this for each of their rows. */
 static bool owner_has_block(struct txn *t, const char *owner, const struct entry *e)
 {
-	struct search search = { .entry = e };
+	struct blocked_apis *blocked = map_get(&t->blocked_apis, span_of(owner));
 
-	applications_each(t->portal->applications, owner, "\"BLOCKED\"", block_find, &search);
-	applications_each(t->portal->applications, owner, "PROD_ONLY_BLOCKED", block_find, &search);
-	return search.is_found;
+	if (!blocked) {
+		blocked = arena_alloc(t->arena, sizeof(*blocked));
+		blocked->arena = t->arena;
+		applications_each(
+			t->portal->applications, owner, "\"BLOCKED\"", blocks_collect, blocked);
+		applications_each(t->portal->applications, owner, "PROD_ONLY_BLOCKED",
+			blocks_collect, blocked);
+		map_set(t->arena, &t->blocked_apis, span_of(owner), blocked);
+	}
+	vec_foreach (const char *, id, &blocked->ids)
+		if (entry_has_id(e, id))
+			return true;
+	return false;
 }
 
 bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e)
