@@ -64,6 +64,7 @@ void decision_forget_refusal(struct decision *d)
 	*v = (struct verdict){ .api = v->api,
 		.path = v->path,
 		.operation = v->operation,
+		.has_method_override = v->has_method_override,
 		.cors = v->cors,
 		.routed_path = v->routed_path };
 }

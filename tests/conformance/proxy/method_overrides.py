@@ -4,11 +4,14 @@ import pytest
 
 from support.authorization import Service
 from support.calls import bearer, call
+from support.consumers import consumer, consumers
+from support.pod import Pod
 from support.route_lists import STUB
 from support.routed import PROTOCOLS, curl, headers_of, serve
 from support.shared import DEDICATED_AND_MEMBER
+from support.staff_routes import stage
 from support.traffic import say, url
-from support.world import running
+from support.world import running, users
 
 ALL = {"path": "/*", "open": True}
 HEADERS = "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override", "X_HTTP_Method_Override"
@@ -64,6 +67,19 @@ def one_override_passes_unchanged_or_is_refused(world, _, is_member):
     assert status_of(gateway, "POST /x", "DELETE", places=HEADERS + PARAMETERS) == 400
     assert status_of(gateway, "POST /x", "%44ELETE", places=PARAMETERS[:1]) == 400
     assert [status_of(gateway, "GET /x", named) for named in ("DELETE", "merge", "PUT")] == [400, 400, 200]
+    return gateway
+
+
+@pytest.mark.story
+def an_override_passes_with_each_kind_of_credentials(world, _):
+    conf = stage(world, {"path": "/*"}, security=["staff", "jobs", "users"])
+    conf["securities"] += [{"name": "jobs", "type": "apikey", "consumers": True}, {"name": "users", "type": "basic"}]
+    gateway = Pod(world, STUB, conf).gateway
+    gateway.write_credentials("jobs", consumers(consumer("billing", "key")))
+    gateway.write_credentials("users", users(("ann", "x")))
+    gateway.start()
+    for caller in staff(world), "-Hapi_key: key", "-uann:x":
+        assert status_of(gateway, "POST /x", "DELETE", caller) == 200
     return gateway
 
 
