@@ -6,6 +6,7 @@
 #include "compiler/document/paths.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/put.h"
+#include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
@@ -26,18 +27,43 @@ static bool rule_has_guard(const struct model_rule *rule)
 	return false;
 }
 
-/* Returns the operation of a route that forwards calls of the whole template, or NULL. */
-static const struct model_operation *taker_find(
-	struct model *m, enum method method, const char *template)
-{
-	if (method == METHOD_HEAD)
-		method = METHOD_GET;
-	vec_foreach (const struct model_path *, p, &m->paths) {
-		const struct model_operation *op = model_path_find_operation(p, method);
+/* The method and the path that a rule names. */
+struct named_call {
+	enum method method;
+	const char *template;
+};
 
-		if (op && op->route && !operation_is_closed(op) &&
-			template_covers(p->template, template) &&
-			path_gets_calls(m, &m->paths, p, template, method))
+/* Parses a text such as "DELETE /users/{id}". Returns false unless that is one method and path. */
+static bool call_parse(struct arena *a, const char *text, struct named_call *ret)
+{
+	const size_t n = strcspn(text, " ");
+
+	ret->method = method_parse(text, n);
+	ret->template = text[n] ? model_path_template(a, text + n + 1) : NULL;
+	return ret->template && !strchr(ret->template, '*') &&
+	       contract_template_ok(ret->template, &(struct err){ 0 });
+}
+
+/* Returns the path's operation if that is a route's, and forwards some of the calls. */
+static const struct model_operation *taker_of(
+	struct model *m, const struct model_path *p, struct named_call call)
+{
+	const enum method method = call.method == METHOD_HEAD ? METHOD_GET : call.method;
+	const struct model_operation *op = model_path_find_operation(p, method);
+
+	if (!op || !op->route || operation_is_closed(op))
+		return NULL;
+	return path_gets_calls(m, &m->paths, p, call.template, method) ? op : NULL;
+}
+
+/* Returns the operation of a route that forwards calls of the whole template, or NULL. */
+static const struct model_operation *whole_taker_find(struct model *m, struct named_call call)
+{
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		const struct model_operation *op =
+			template_covers(p->template, call.template) ? taker_of(m, p, call) : NULL;
+
+		if (op)
 			return op;
 	}
 	return NULL;
@@ -53,50 +79,96 @@ static bool template_shadows_document(const struct model *m, const char *templat
 	return false;
 }
 
-/* Carves the path that a text such as "DELETE /users/{id}" names, unless it has that operation. */
-static void path_carve(struct model *m, struct map *by_shape, const char *text)
+static struct model_path *path_find(
+	struct model *m, const struct map *by_shape, const char *template)
 {
-	struct arena *a = m->reader.a;
-	const size_t n = strcspn(text, " ");
-	const enum method method = method_parse(text, n);
-	const char *template = text[n] ? model_path_template(a, text + n + 1) : NULL;
+	return map_get(by_shape, span_of(contract_template_shape(m->reader.a, template)));
+}
 
-	if (!template || strchr(template, '*') ||
-		!contract_template_ok(template, &(struct err){ 0 }))
-		return;
-	struct model_path *path = map_get(by_shape, span_of(contract_template_shape(a, template)));
+/* Carves the call's path, unless it has that operation already, or cannot have it. */
+static void path_carve(struct model *m, struct map *by_shape, struct named_call call)
+{
+	struct model_path *path = path_find(m, by_shape, call.template);
 
-	if (path && model_path_operation(m, path, method))
+	if (path && model_path_operation(m, path, call.method))
 		return;
-	const struct model_operation *whole = taker_find(m, method, template);
+	const struct model_operation *whole = whole_taker_find(m, call);
 
-	if (!whole)
+	if (!whole || (!path && template_shadows_document(m, call.template)) ||
+		(whole->contract.backend_path && !template_can_be_mapped(call.template)))
 		return;
-	/* If the guard cannot be applied, nobody gets past it. */
-	if ((!path && template_shadows_document(m, template)) ||
-		(whole->contract.backend_path && !template_can_be_mapped(template))) {
-		operation_refuse_part(m, whole, template);
+	paths_carve(m, path, whole, call.method, call.template);
+	*by_shape = model_paths_by_shape(m->reader.a, m);
+}
+
+/* Refuses the rule's calls that routes would still forward without its guard. A route that is
+ * narrower than the rule is meant to differ from it. */
+static void uncarved_calls_refuse(struct model *m, const struct map *by_shape,
+	struct model_rule *rule, struct named_call call)
+{
+	struct reader *r = &m->reader;
+	const struct model_path *path = path_find(m, by_shape, call.template);
+	const struct model_operation *own =
+		path ? model_path_operation(m, path, call.method) : NULL;
+
+	if (own && !own->is_carved)
 		return;
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		const struct model_operation *op = taker_of(m, p, call);
+
+		if (!op || op->is_carved || template_covers(call.template, p->template))
+			continue;
+		const char *common = templates_intersect(r->a, call.template, p->template);
+
+		operation_refuse_part(m, op, common);
+		if (!own)
+			rule->refused_call = rule_route_text(r->a, call.method, call.template);
+		reader_warn(r, "Unreachable", place_get(r, rule->place, "match"),
+			"its guard cannot be applied on %s, so the gateway refuses %s %.200s; %s",
+			operation_describe(r->a, op), method_name(call.method), common,
+			str_eq(common, call.template) ? "describe that operation in a document"
+						      : "add a rule for that path");
 	}
-	paths_carve(m, path, whole, method, template);
-	*by_shape = model_paths_by_shape(a, m);
+}
+
+/* Returns the calls (struct named_call *) that the rule must guard even without an operation. */
+static struct vec guarded_calls(struct arena *a, const struct model_rule *rule)
+{
+	struct vec texts = { 0 }, calls = { 0 };
+
+	if (rule->prefix || !rule_has_guard(rule))
+		return calls;
+	if (rule->shape && rule->is_optional)
+		vec_add(a, &texts, arena_dup(a, json_get_str(rule->place.at, "match")));
+	json_foreach (text, rule->resolved)
+		if (json_is_str(text))
+			vec_add(a, &texts, arena_dup(a, json_str(text)));
+	vec_foreach (const char *, text, &texts) {
+		struct named_call *call = arena_alloc(a, sizeof(*call));
+
+		if (call_parse(a, text, call))
+			vec_add(a, &calls, call);
+	}
+	return calls;
 }
 
 void carve_guarded_paths(struct model *m)
 {
+	struct arena *a = m->reader.a;
+
 	if (m->routes.n == 0 || m->rules.n == 0 || m->reader.diagnostics->errors > 0)
 		return;
-	struct map by_shape = model_paths_by_shape(m->reader.a, m);
+	struct map by_shape = model_paths_by_shape(a, m);
+	struct vec *calls = arena_alloc(a, m->rules.n * sizeof(*calls));
 
 	vec_foreach (const struct model_rule *, rule, &m->rules) {
-		if (rule->prefix || !rule_has_guard(rule))
-			continue;
-		if (rule->shape && rule->is_optional)
-			path_carve(m, &by_shape, json_get_str(rule->place.at, "match"));
-		json_foreach (text, rule->resolved)
-			if (json_is_str(text))
-				path_carve(m, &by_shape, json_str(text));
+		calls[rule_i] = guarded_calls(a, rule);
+		vec_foreach (const struct named_call *, call, &calls[rule_i])
+			path_carve(m, &by_shape, *call);
 	}
+	vec_foreach (struct model_rule *, rule, &m->rules)
+		vec_foreach (const struct named_call *, call, &calls[rule_i])
+			uncarved_calls_refuse(m, &by_shape, rule, *call);
 }
 
 void carve_note_pathless_rules(struct model *m)

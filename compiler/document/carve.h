@@ -1,6 +1,7 @@
 /* An optional rule may name a method and a path that no operation has, while a route forwards those
  * calls. If the rule has a guard, that path is "carved" out of the route: it gets an operation with
- * the route's settings, which the rule then matches. */
+ * the route's settings, which the rule then matches. Where that is impossible, the route refuses
+ * the calls. */
 #ifndef COMPILER_DOCUMENT_CARVE_H
 #define COMPILER_DOCUMENT_CARVE_H
 

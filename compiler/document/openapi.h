@@ -9,7 +9,7 @@ bool openapi_parse(struct reader *r, struct toolkit_document *d);
 
 /* Reads a document into a model, or returns NULL if it is not an OpenAPI document. After errors,
  * which go to the diagnostics, the model has all that could be read. Of `in`, it reads
- * only `fields` and `is_accepted_revision`. */
+ * only `fields`, `is_accepted_revision` and the Securities. */
 struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	const struct toolkit_inputs *in, struct toolkit_diagnostics *diagnostics);
 

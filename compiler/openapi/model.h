@@ -126,6 +126,8 @@ struct model_rule {
 	bool is_for_all;	     /* "*" */
 	const struct json *resolved; /* a list: "GET /items/{id}" */
 	struct vec operations;	     /* struct model_operation *: those that it matches */
+	/* Its method and path, if no operation has them and routes refuse them instead; or NULL. */
+	const char *refused_call;
 
 	struct model_endpoint *backends; /* shared by its operations; NULL until one needs it */
 	bool is_route;	 /* it is part of a struct model_route, and has no `match` */

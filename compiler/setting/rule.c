@@ -404,6 +404,8 @@ static struct json *match_resolve(struct arena *a, const struct vec *models, siz
 		vec_foreach (const struct model_operation *, op, &rule->operations)
 			vec_add(a, &routes,
 				arena_dup(a, rule_route_text(a, op->method, op->template)));
+		if (rule->refused_call)
+			vec_add(a, &routes, arena_dup(a, rule->refused_call));
 		if (routes.n == 0 || !m->base_path)
 			continue;
 		qsort(routes.at, routes.n, sizeof(void *), routes_compare);

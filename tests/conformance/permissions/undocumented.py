@@ -7,6 +7,7 @@ from support.calls import call
 from support.partial_documents import partial_documents_run
 from support.pod import Pod
 from support.route_lists import STUB
+from support.routed import serve
 from support.shared import DEDICATED_AND_MEMBER, serve_either
 from support.staff_routes import OPEN, expect, route, staff, stage
 from support.traffic import url
@@ -225,4 +226,27 @@ def an_optional_rule_guards_its_path_on_the_route(world, _, is_member):
     admin = staff(world, scope="admin")
     expect(gateway, dict.fromkeys(guarded, 200), admin)
     assert json.loads(call(gateway, "/api/users/7", admin, "DELETE").body)["target"] == "/v1/users/7"
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_route_refuses_the_calls_to_which_an_optional_rule_cannot_apply(world, _, is_member):
+    def guard(match):
+        return {"match": match, "optional": True, "scopes": ["admin"]}
+
+    gateway, edit = serve(world, is_member, document({"/doc/{tenant}/info": {"get": {}}}))
+    caller, admin = staff(world), staff(world, scope="admin")
+    edit(route("/doc/*", undocumented=True), operations=[guard("DELETE /doc/users/{id}")])
+    expect(gateway, {"DELETE /doc/users/7": 400, "GET /doc/users/7": 200, "DELETE /doc/items/7": 200}, caller)
+    edit(route("/app/*", backendPath="/v1/*"), operations=[guard("GET /app/files/{name}.pdf")])
+    expect(gateway, {"GET /app/files/a.pdf": 400, "GET /app/files/a": 200}, caller)
+    regions, rule = (route("/r/eu/*"), route("/r/us/*")), guard("DELETE /r/{region}/users")
+    edit(*regions, operations=[rule])
+    expect(gateway, {"DELETE /r/eu/users": 400, "DELETE /r/us/users": 400, "GET /r/eu/users": 200}, caller)
+    public = route("/r/*", **OPEN), route("/r/eu/*", **OPEN)
+    edit(*public, operations=[rule])
+    expect(gateway, {"DELETE /r/eu/users": 400, "DELETE /r/us/users": 403, "DELETE /r/eu/items": 200}, caller)
+    edit(*public, operations=[rule, guard("DELETE /r/eu/users")])
+    expect(gateway, {"DELETE /r/eu/users": 403, "DELETE /r/us/users": 403}, caller)
+    expect(gateway, {"DELETE /r/eu/users": 200, "DELETE /r/us/users": 200}, admin)
     return gateway

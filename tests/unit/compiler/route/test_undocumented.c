@@ -86,6 +86,45 @@ static void an_operation_keeps_the_guards_of_the_route_around_it(void **state UN
 }
 /* clang-format on */
 
+static const char *contract_of(struct arena *a, const struct toolkit_inputs *in)
+{
+	struct toolkit_diagnostics found = { 0 };
+	const struct contract *c = toolkit_compile(a, in, &found);
+
+	assert_non_null(c);
+	return toolkit_contract_text(a, c);
+}
+
+/* A gateway compiles the resolved rules of its stage, and not those that their author wrote. */
+static void the_stage_keeps_a_guard_that_a_route_cannot_apply(void **state UNUSED)
+{
+	/* The paths, the routes, the rule's match, and the refused calls. */
+	static const char *const examples[][4] = {
+		{ "'/api/{tenant}/info': {get: {}}", REST(""), "DELETE /api/users/{id}",
+			"DELETE /api/users/{id}; describe that operation" },
+		{ NULL, "{path: /app/*, backendPath: /v1/*}", "GET /app/{name}.pdf",
+			"GET /app/{name}.pdf; describe that operation" },
+		{ NULL, "{path: /eu/*}", "DELETE /{region}/users", "DELETE /eu/users; add a rule" },
+		{ NULL, "{path: /*}, {path: /eu/*, scopes: []}", "DELETE /{region}/users",
+			"DELETE /eu/users; add a rule" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(examples); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *const *e = examples[i];
+		const struct toolkit_inputs written = api_of(a, e[0], e[1],
+			arena_printf(a, "operations: [{match: '%s', optional: true, scopes: [a]}]",
+				e[2]));
+		struct toolkit_inputs staged = written;
+		struct toolkit_scan scan;
+
+		toolkit_scan(a, &written, &scan);
+		assert_reported(a, &scan.diagnostics, e[2], e[3]);
+		staged.fields = scan.fields;
+		assert_string_equal(contract_of(a, &staged), contract_of(a, &written));
+	}
+}
+
 static void check_notes_an_open_route_with_the_built_in_limit(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -200,6 +239,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_operation_keeps_the_guards_of_the_route_around_it),
+		cmocka_unit_test(the_stage_keeps_a_guard_that_a_route_cannot_apply),
 		cmocka_unit_test(check_notes_an_open_route_with_the_built_in_limit),
 		cmocka_unit_test(check_notes_the_methods_that_a_guarded_operation_closes),
 		cmocka_unit_test(diff_names_each_default_that_a_document_changes),
