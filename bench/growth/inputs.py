@@ -115,7 +115,7 @@ def parameters_to_correct(n: int, is_edited: bool) -> Folder:
 
 
 def operations_beside_a_route(n: int, is_edited: bool) -> Folder:
-    return shop(n, is_edited, routes=[{"path": "/*", "undocumented": True}])
+    return shop(n, is_edited, routes=[{"path": "/*", "open": True, "undocumented": True}])
 
 
 def tools(n: int, is_edited: bool) -> Folder:

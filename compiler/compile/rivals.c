@@ -481,13 +481,19 @@ static bool paths_contain(const struct vec *paths, const struct contract_path *w
  * in every spelling. */
 static void refused_paths_add(struct arena *a, const struct backend_route *own, struct vec *rivals)
 {
+	struct map known = { 0 };
+
+	vec_foreach (struct contract_path *, path, rivals)
+		if (!path->spanning && own->op->refused_templates.n > 0)
+			map_set(a, &known, span_of(path->template), path);
 	vec_foreach (const char *, template, &own->op->refused_templates) {
 		struct contract_path *path = arena_alloc(a, sizeof(*path));
 
 		path->template =
 			template_join(a, own->prefix, backend_template_below(a, own->op, template));
-		if (!paths_contain(rivals, path))
+		if (!map_get(&known, span_of(path->template)))
 			vec_add(a, rivals, path);
+		map_set(a, &known, span_of(path->template), path);
 	}
 }
 
