@@ -44,9 +44,10 @@ edit store '{"rollbackTo": null}'
 within 120 "its end restores the built image" runs "true *@$second built"
 quietly_within 60 "the API is ready" ready store
 
-# A Deployment of an earlier release lacks this annotation.
-k annotate deployment store apim.wso2.com/runtime- >/dev/null
 edit store '{"operations": [{"match": "typo", "open": true}]}'
+quietly_within 60 "the edit is refused" is store Accepted 'False *'
+# A Deployment of an earlier release lacks this annotation. A valid API would restore it.
+k annotate deployment store apim.wso2.com/runtime- >/dev/null
 within 120 "after an invalid edit, the running image gets the runtime" runs "true $runtime *@$second"
 now "the edit is still refused" is store Accepted 'False *'
 within 30 "the accepted revision serves" request 200 store /store/1.0.0/products/101

@@ -119,7 +119,7 @@ test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 	k create secret generic test1secret -n wso2-system --from-literal=password=secret
 	configure mgw-deployment-configs "mgwConfigMaps=[{name: test1cm, mountLocation: /home/wso2/a.txt, subPath: a.txt}]" "mgwSecrets=[{name: test1secret, mountLocation: /home/wso2/secret}]"
 	eventually is configmap moving-mount-test1cm '{.data.a\.txt}' one
-	eventually is deployment moving '{.spec.template.spec.containers[0].volumeMounts[-2:].mountPath}' '/home/wso2/a.txt /home/wso2/secret'
+	eventually is deployment moving '{.spec.template.spec.containers[0].volumeMounts[-3:].mountPath}' '/home/wso2/a.txt /home/wso2/secret /apim-documents'
 	is secret moving-mount-test1secret '{.data.password}' c2VjcmV0
 	before=$(k get deployment moving -o 'jsonpath={.spec.template.metadata.annotations.apim\.wso2\.com/mounts}')
 	k create configmap test1cm -n wso2-system --from-literal=a.txt=two --dry-run=client -o json | k apply -f -
@@ -168,7 +168,7 @@ test_9_an_http_route_joins_a_gateway() {
 	accept backendtlspolicy routed.mgw ancestors ancestorRef
 	eventually says routed 'serves HTTPRoute routed at http://api.example.com'
 	k delete healthcheckpolicy routed-mgw
-	eventually is healthcheckpolicy routed-mgw '{..targetRef.name} {..port} {..requestPath}' 'routed 9095 /health'
+	eventually is healthcheckpolicy routed-mgw '{..targetRef.name} {..port} {..requestPath}' 'routed 9095 /health/'
 	k get configmap routed.mgw-ca -o 'jsonpath={.data.ca\.crt}' >"$TMP/ca.crt"
 	k get secret routed.mgw-tls -o 'jsonpath={.data.tls\.crt}' | base64 -d |
 		openssl verify -x509_strict -purpose sslserver -CAfile "$TMP/ca.crt" -verify_hostname routed.default.svc
