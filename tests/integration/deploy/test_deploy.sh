@@ -47,7 +47,7 @@ test_what_no_release_accepted_is_refused() {
 		TargetEndpoint {protocol: http}
 		Security {issuer: x}
 		RateLimiting {type: advance, timeUnit: min, unitTime: 1, requestCount: {}}
-		RateLimiting {type: advance, timeUnit: min, requestCount: {limit: 1}}
+		RateLimiting {type: advance, unitTime: 1, requestCount: {limit: 1}}
 	END
 	fails k apply -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: refused}}'
 }

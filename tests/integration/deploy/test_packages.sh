@@ -58,7 +58,7 @@ test_an_overlay_keeps_the_earlier_defaults() {
 	cp -r deploy "$TMP/earlier"
 	echo '{resources: [deploy], components: [deploy/earlier-defaults]}' >"$TMP/earlier/kustomization.yaml"
 	settings() { normalize | jq -S 'map(select(.metadata.name | IN("controller-config", "apim-config")).data)'; }
-	diff <(settings <tests/data/released-configuration.yaml | jq -S '.[0].trustSampleCertificate = "false" | .[1].verifyHostname = "true"') \
+	diff <(settings <tests/data/released-configuration.yaml | jq -S '.[0].verifyHostname = "true" | .[1].trustSampleCertificate = "false"') \
 		<(kubectl kustomize "$TMP/earlier" | settings)
 	fails grep -E '^  name: services$|enforce: baseline' <(kubectl kustomize "$TMP/earlier")
 }

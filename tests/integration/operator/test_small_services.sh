@@ -73,7 +73,7 @@ test_1_a_security_waits_for_its_secret_and_follows_it() {
 	eventually condition security petstore Ready True Ready
 	k get secret petstore-security -o 'jsonpath={.data.security\.json}' | base64 -d | grep >/dev/null 'BEGIN PUBLIC KEY'
 	openssl req -x509 -newkey rsa:2048 -nodes -keyout "$TMP/key.pem" -subj /CN=i -out "$TMP/cert.pem" 2>/dev/null
-	"$REPO/tests/age-certificate.sh" "$TMP/cert.pem" "$TMP/key.pem"
+	"$TREE/tests/age-certificate.sh" "$TMP/cert.pem" "$TMP/key.pem"
 	k create secret generic petstore-cert --from-file=server.pem="$TMP/cert.pem" --dry-run=client -o yaml | k replace -f -
 	eventually condition security petstore CertificatesValid True CertificateExpiresSoon
 	k delete secret petstore-security
@@ -121,6 +121,7 @@ announce_portal() {
 
 test_2_then_the_portal_is_trusted_while_it_is_announced() {
 	local message condition='{.status.conditions[?(@.type=="KeyCompromised")].message}'
+	k create configmap controller-config -n wso2-system --from-literal=trustSampleCertificate=true
 	k apply -f deploy/controller-configs/default_security_cr.yaml
 	eventually default_policy_has 'BEGIN PUBLIC KEY'
 	announce_portal
@@ -138,7 +139,7 @@ test_2_then_the_portal_is_trusted_while_it_is_announced() {
 	default_policy_has https://portal.example/jwks
 	eventually is security default-security-jwt "$condition" '' -n wso2-system
 	is security default-security-jwt '{.status.conditions[-1:].type} {.status.conditions[-1:].status}' 'Ready True' -n wso2-system
-	k delete configmap portal -n wso2-system
+	k delete configmap portal controller-config -n wso2-system
 	k delete -f deploy/controller-configs/default_security_cr.yaml
 }
 
