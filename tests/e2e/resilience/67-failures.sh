@@ -75,10 +75,11 @@ quietly_within 180 "the second API is built" is rival Built 'True *'
 reports 30 "another API has the host" rival '*is taken by API "store"*'
 same "its endpoint is pending" '<pending>' "$(address rival)"
 
-openssl req -x509 -newkey rsa:2048 -nodes -keyout "$TMP/key" -subj /CN=soon -days 3 -out "$TMP/certificate.crt" 2>/dev/null
+openssl req -x509 -newkey rsa:2048 -nodes -keyout "$TMP/key" -subj /CN=soon -days 90 -out "$TMP/certificate.crt" 2>/dev/null
+tests/age-certificate.sh "$TMP/certificate.crt" "$TMP/key"
 k create secret generic soon --from-file="$TMP/certificate.crt" >/dev/null
 edit store '{"definition": {"endpointCertificates": ["soon"]}}'
-reports 30 "a certificate expires soon" store '*Secret "soon" expires within 3 days*'
+reports 30 "a certificate expires soon" store '*Secret "soon" expires within 10 days*'
 openssl req -new -key "$TMP/key" -subj /CN=past | openssl x509 -req -signkey "$TMP/key" -days 0 -out "$TMP/certificate.crt" 2>/dev/null
 k create secret generic past --from-file="$TMP/certificate.crt" >/dev/null
 edit store '{"definition": {"endpointCertificates": ["past"]}}'
