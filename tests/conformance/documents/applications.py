@@ -41,8 +41,9 @@ def application(port, probe, *command, **options):
             process.kill()
 
 
-def three_steps(world, document, port, base_path, client, routes, invalid):
-    """client(url) returns the results of its steps. invalid: five requests that must still be refused."""
+def three_steps(world, document, port, base_path, client, correction, invalid):
+    """client(url) returns the results of its steps. correction: an overlay's action for the paths that the document
+    lacks. invalid: five requests that must still be refused."""
     folder = Path(tempfile.mkdtemp(dir=world.folder))
     spec = {
         "basePath": base_path,
@@ -50,9 +51,7 @@ def three_steps(world, document, port, base_path, client, routes, invalid):
         "operations": [{"match": "*", "open": True}],
     }
     (folder / "openapi.json").write_text(document)
-    (folder / "routes.json").write_text(
-        json.dumps({"overlay": "1.1.0", "actions": [{"target": "$.paths", "update": routes}]})
-    )
+    (folder / "routes.json").write_text(json.dumps({"overlay": "1.1.0", "actions": [correction]}))
     direct = client(f"http://127.0.0.1:{port}")
     with served(world, folder, spec, "report", ["routes"]) as gateway:
         assert client(f"http://127.0.0.1:{gateway.http}") == direct
@@ -99,7 +98,7 @@ def real_applications_gitea_works_under_enforce(world, _):
                 port,
                 "/api/v1",
                 lambda url: output(TOOLS / "bin/gitea-client", url, "alice", "wonderland"),
-                {"/repos/{owner}/{repo}/contents/*": {"post": ANY}, "/repos/{owner}/{repo}/raw/*": {"get": ANY}},
+                {"target": "$.paths.*.*.parameters[?@.name == 'filepath']", "update": {"x-apim-multi-segment": True}},
                 [
                     ("POST", "/user/repos", {}),
                     ("POST", "/user/repos", {"name": "a", "trust_model": "blind"}),
@@ -139,7 +138,7 @@ def real_applications_prefect_works_under_enforce(world, _):
             lambda url: output(
                 TOOLS / "bin/python", "-P", HERE / "sdk/prefect_flow.py", env=env | {"PREFECT_API_URL": f"{url}/api"}
             ),
-            {"/events/in": {"get": ANY}, "/events/out": {"get": ANY}},
+            {"target": "$.paths", "update": {"/events/in": {"get": ANY}, "/events/out": {"get": ANY}}},
             [
                 ("POST", "/flows/", {}),
                 ("POST", "/flows/", {"name": None}),
@@ -197,7 +196,7 @@ def real_applications_alertmanager_works_under_enforce(world, _):
             port,
             "/api/v2",
             amtool_steps,
-            {},
+            {"target": "$.paths", "update": {}},
             [
                 ("POST", "/alerts", {}),
                 ("POST", "/alerts", [{"labels": {"a": 1}}]),
