@@ -85,11 +85,7 @@ class Cluster:
             "ConfigMap",
             PORTAL,
             "portal-people",
-            metadata={
-                "namespace": PORTAL,
-                "name": "portal-people",
-                "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"},
-            },
+            labels={"app.kubernetes.io/part-of": "apim.wso2.com"},
             data={
                 "issuer": self.installation.provider_url,
                 "clientId": "portal",
@@ -101,12 +97,12 @@ class Cluster:
             },
         )
 
-    def apply(self, kind, namespace, name, **fields):
+    def apply(self, kind, namespace, name, labels=None, **fields):
         def write():
             body = self.installation.get(kind, namespace, name) or {
                 "apiVersion": "v1" if "data" in fields else "wso2.com/v1alpha1",
                 "kind": kind,
-                "metadata": {"namespace": namespace, "name": name},
+                "metadata": {"namespace": namespace, "name": name} | ({"labels": labels} if labels else {}),
             }
             self.installation.put(body | fields)
 
