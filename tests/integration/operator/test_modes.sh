@@ -114,6 +114,11 @@ test_7_back_to_a_service_alone() {
 	eventually condition api moving Exposed False AddressPending
 }
 
+# mounts_secrets API NAMES: its pods mount exactly these Secrets, apart from the stage, which has no credentials.
+mounts_secrets() {
+	[[ $(k get deployment "$1" -o json | jq -r '[.spec.template.spec.volumes[].secret.secretName // empty | select(contains("-stage-") | not)] | join(" ")') == "$2" ]]
+}
+
 test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 	k create configmap test1cm -n wso2-system --from-literal=a.txt=one
 	k create secret generic test1secret -n wso2-system --from-literal=password=secret
@@ -128,9 +133,9 @@ test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 	# The API's image is of registry.example.
 	configure controller-config operatorMode=default imagesWithCredentials=own
 	eventually condition api moving ResolvedRefs False RefNotPermitted
-	eventually is deployment moving '{.spec.template.spec.volumes[*].secret.secretName}' ''
+	eventually mounts_secrets moving ''
 	configure controller-config operatorMode=default imagesWithCredentials=registry.example
-	eventually is deployment moving '{.spec.template.spec.volumes[*].secret.secretName}' moving-mount-test1secret
+	eventually mounts_secrets moving moving-mount-test1secret
 	condition api moving ResolvedRefs True Resolved
 	configure mgw-deployment-configs
 	eventually is deployment moving '{.spec.template.spec.volumes[?(@.name=="mount-1")]}' ''
