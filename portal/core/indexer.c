@@ -349,6 +349,37 @@ void indexer_each_tagged(
 	}
 }
 
+struct tag_count {
+	size_t n;
+	const struct item *last; /* an object may have a tag twice */
+};
+
+struct map indexer_count_tags(const struct indexer *x, struct arena *a)
+{
+	struct map counts = { 0 };
+
+	for (const struct item *it = x->items; it; it = it->hh.next)
+		for (size_t i = 0; i < it->n_tags; i++) {
+			struct tag_count *count = map_get(&counts, MAP_KEY(it->tags[i]));
+
+			if (!count) {
+				count = arena_alloc(a, sizeof(*count));
+				map_set(a, &counts, MAP_KEY(it->tags[i]), count);
+			}
+			count->n += count->last != it;
+			count->last = it;
+		}
+	return counts;
+}
+
+size_t indexer_tag_count(const struct map *counts, const char *tag)
+{
+	const uint64_t hash = tag_hash(tag);
+	const struct tag_count *count = map_get(counts, MAP_KEY(hash));
+
+	return count ? count->n : 0;
+}
+
 size_t indexer_count(const struct indexer *x)
 {
 	return HASH_COUNT(x->items);

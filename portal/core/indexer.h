@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lib/base/map.h"
 #include "lib/base/vec.h"
 
 struct arena;
@@ -59,6 +60,10 @@ void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, vo
  * be NULL. It reads no object's text to find them. */
 void indexer_each_tagged(
 	const struct indexer *x, const char *tag, const char *except, indexer_fn *fn, void *arg);
+
+/* Counts the objects with each tag in one pass. indexer_tag_count reads the result. */
+struct map indexer_count_tags(const struct indexer *x, struct arena *a);
+size_t indexer_tag_count(const struct map *counts, const char *tag);
 
 /* These functions return the keys of all groups (const char *), oldest first or sorted by
  * indexer_group_compare. The lists are valid until the next change. */

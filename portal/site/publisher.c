@@ -34,11 +34,10 @@ static bool subscriber_count(void *arg, const char *text UNUSED, size_t n UNUSED
 	return true;
 }
 
-static struct json *managed_view(struct txn *t, const struct entry *e)
+static struct json *managed_view(struct txn *t, const struct entry *e, const struct map *counts)
 {
-	int64_t n = 0;
+	int64_t n = (int64_t)indexer_tag_count(counts, e->id);
 
-	indexer_each_tagged(t->portal->applications, e->id, NULL, subscriber_count, &n);
 	if (e->other_id)
 		indexer_each_tagged(
 			t->portal->applications, e->other_id, e->id, subscriber_count, &n);
@@ -50,10 +49,11 @@ static struct json *managed_view(struct txn *t, const struct entry *e)
 void site_managed(struct txn *t)
 {
 	const struct vec entries = apis_managed(t);
+	const struct map counts = indexer_count_tags(t->portal->applications, t->arena);
 	struct json *list = json_array(t->arena);
 
 	vec_foreach (const struct entry *, e, &entries)
-		json_add(list, managed_view(t, e));
+		json_add(list, managed_view(t, e, &counts));
 	web_reply_json(t->arena, &t->response, 200, json_format(t->arena, "{'apis':%j}", list));
 }
 
