@@ -70,6 +70,8 @@ limit_mib=${4:-$(server_field resources.limits.memory | tr -d Mi)}
 GOGC=$(server_field 'env[?(@.name=="GOGC")].value') GOMEMLIMIT=${limit_mib}000000 GODEBUG=gctrace=1 start_server 2>"$TMP/prepare.log"
 start_sidecar
 eventually test -e "$STORE_DIR/jetstream/QUOTAS/streams/QUOTAS"
+# The garbage from reading the streams stays until Go collects it, which an idle server does every two minutes.
+poll "$(patience_for 300)" /dev/null request_check || true
 request_check
 NATS_CA_PEM=$(<"$TMP/ca.crt") start_portal
 ask POST /auth/password -c "$TMP/cookies" -H "Origin: $portal" -d user=admin --data-urlencode "password=$(admin_password)" >/dev/null
