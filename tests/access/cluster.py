@@ -228,6 +228,7 @@ class Cluster:
         if annotations.get("apim.wso2.com/build-result") != result:
             annotations["apim.wso2.com/build-result"] = result
             self.installation.put(record)
+            self.installation.publish_image_ready(namespace, name)
 
     def finish_deployment(self, namespace, name):
         deployment = self.installation.get("Deployment", namespace, name)

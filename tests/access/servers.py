@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import ssl
 import subprocess
 import tempfile
@@ -43,6 +44,11 @@ def path_of(kind, namespace, name=""):
     root = f"/apis/{GROUPS[kind]}" if kind in GROUPS else "/api/v1"
     plural = "securities" if kind == "Security" else f"{kind.lower()}s"
     return f"{root}/namespaces/{namespace}/{plural}/{name}".rstrip("/")
+
+
+def protobuf_field(number, content):
+    assert len(content) < 128, "the length must fit into one byte"
+    return bytes([number << 3 | 2, len(content)]) + content
 
 
 class Provider(BaseHTTPRequestHandler):
@@ -112,6 +118,19 @@ class Servers:
 
     def reconcile_until(self, kind, namespace, name, check):
         self.eventually(check)
+
+    def publish_image_ready(self, namespace, name):
+        """Acts as builder-svc. Without the event, api-svc finds the result only five seconds later."""
+        ref = b"".join(protobuf_field(n, text.encode()) for n, text in enumerate(("API", namespace, name), 1))
+        message = protobuf_field(1, ref)  # ImageReady of proto/bus.proto
+        login = json.dumps({"user": "builder-svc", "pass": os.environ["BUILDER_SVC_PASSWORD"], "verbose": False})
+        head = f"CONNECT {login}\r\nPUB build.result.image-ready.{namespace}.{name} {len(message)}\r\n"
+        url = urlsplit(os.environ["NATS_URL"])
+        with socket.create_connection((url.hostname, url.port), self.timeout) as bus, bus.makefile("rb") as lines:
+            lines.readline()  # INFO
+            bus.sendall(head.encode() + message + b"\r\nPING\r\n")
+            if (reply := lines.readline()) != b"PONG\r\n":
+                raise SystemExit(f"the bus refused image-ready: {reply}")
 
     # ---- the API server ----
 

@@ -81,6 +81,9 @@ class Simulated:
                 if not attempts_left:
                     raise
 
+    def publish_image_ready(self, _namespace, _name):
+        """There is no bus here, and reconcile_until does not wait for an event."""
+
     def get(self, kind, namespace, name):
         return self.process.send("get", kind=kind, namespace=namespace, name=name)
 
