@@ -59,9 +59,9 @@ class NodeHandler(Handler):
             self.close_connection = True
         elif arrival.status != 200 or self.path[1:] not in STREAMS:
             may_be_cached = self.path == "/cached" and arrival.status == 200
-            self.reply(
-                arrival.status, b"{}", "application/json", [("Cache-Control", "max-age=3600")] if may_be_cached else []
-            )
+            # Without "public", the response to a call with the affinity cookie would not be stored.
+            headers = [("Cache-Control", "public, max-age=3600")] if may_be_cached else []
+            self.reply(arrival.status, b"{}", "application/json", headers)
         else:
             self.wfile.write(
                 b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n"
