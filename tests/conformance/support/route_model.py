@@ -95,7 +95,7 @@ class Route:
         if any(self.fields.get(field) or self.prefixed.get(field) for field in CREDENTIALS):
             for_all.pop("open", None)
         all_fields = for_all | self.fields | self.named(method)
-        if self.prefixed.get("scopes") and "open" not in self.named(method):
+        if permissions(self.prefixed) and "open" not in self.named(method):
             all_fields.pop("open", None)
         found = ranges_of(all_fields)
         found |= {name for name in ("hidden", "respond") if (self.fields | for_all | self.named(method)).get(name)}
@@ -118,8 +118,10 @@ class Route:
         is_open = not own & {"staff", "admins"}
         stated = {*self.fields, *self.ruled(f"{method} {self.fields['path']}")}
         stated |= set(() if other.prefixed else self.prefixed)
-        if method in other.methods and self.is_alias(other) and not self.is_moved:
+        if method in other.methods and other.forwards(method) and self.is_alias(other) and not self.is_moved:
             stated = set()
+        if other.is_documented and "hidden" in other.fields and "hidden" in self.ruled("*"):
+            stated.add("hidden")  # No rule matches a removed operation, so this one is an exception.
         fields = {
             guard: "open" if is_open and FIELDS[guard] in CREDENTIALS else FIELDS[guard] for guard in guards - own
         }
@@ -131,10 +133,13 @@ class Route:
         return has_same_paths and other.is_moved and any(map(other.forwards, other.methods))
 
     def replaced(self, method):
-        """Returns the guards of the route, and of the rule for its method, that the rule for a prefix would replace."""
-        if "sourceRanges" not in self.prefixed or "hidden" in self.guards(method):
+        """Returns the guards of the route, and of the rule for its method, that a wider rule would replace."""
+        if "hidden" in self.guards(method):
             return set()
-        return (ranges_of(self.fields) | ranges_of(self.ruled(f"{method} {self.fields['path']}"))) - self.guards(method)
+        written = {"hidden"} if self.fields.get("hidden") else set()
+        if "sourceRanges" in self.prefixed:
+            written |= ranges_of(self.fields) | ranges_of(self.ruled(f"{method} {self.fields['path']}"))
+        return written - self.guards(method)
 
     def missed(self, method, path):
         """Returns the guards of a rule for a prefix above the path, past which a parameter of this route takes it."""
@@ -188,8 +193,6 @@ class Model:
                 is_wanted = is_compared and (own.port == other.port) == shares_backend
                 if is_wanted and own.forwards(method) and has_method:
                     guards = other.guards_below(method if method in other.methods else other.methods[0])
-                    if other.is_documented and "hidden" in other.fields and "hidden" in own.ruled("*"):
-                        guards -= {"hidden"}  # No rule matches a removed operation, so this one is an exception.
                     yield own, other, method, guards
 
     def takers(self, method, path):
@@ -315,10 +318,8 @@ class Model:
             return is_narrower or own.port == other.port and (is_sibling or is_inside)
 
         def is_refused_by_prefix(route, match):
-            if is_below(route.path, match):  # An open route has no claims to check.
-                return route.prefixed.get("claims") and any(
-                    not route.guards(method) & {"staff", "admins"} for method in route.methods
-                )
+            if is_below(route.path, match):
+                return False
             return match.startswith("/") and route.path[-1:] == ("*",) and extent(route.path) & extent(split(match))
 
         return (
