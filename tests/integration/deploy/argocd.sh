@@ -32,7 +32,8 @@ application_apply() { # N
 }
 commit() { git -C "$1" add --all && git -C "$1" -c user.name=test -c user.email=test@example.com commit -qm edit; }
 # The annotation has the effect of a git server's webhook.
-push() { commit "$shop" && k annotate application shop -n argocd --overwrite argocd.argoproj.io/refresh=normal; }
+refresh() { k annotate application shop -n argocd --overwrite argocd.argoproj.io/refresh=normal; }
+push() { commit "$shop" && refresh; }
 reports() { k get application "$1" -n argocd -o json | jq -e ".status | $2"; } # APPLICATION FILTER
 is_synced() {                                                                 # APPLICATION REPOSITORY
 	reports "$1" ".sync.status == \"Synced\" and (.operationState | .phase == \"Succeeded\" and .syncResult.revision == \"$(git -C "$2" rev-parse HEAD)\")"
@@ -108,6 +109,8 @@ test_4_a_refused_write_does_not_block_the_revocation_of_a_key() {
 	k patch quota one -n shop --subresource=status --type=merge -p '{"status": {"hard": {"services.loadbalancers": "1"}, "used": {"services.loadbalancers": "1"}}}'
 	api_print refused products >>"$shop/manifests.yaml"
 	push
+	eventually condition api refused Ready False Forbidden shop
+	refresh # Argo CD does not react to a new message while the health stays the same.
 	eventually health_is refused Progressing quota
 	manifests_write products kept
 	push
