@@ -120,9 +120,15 @@ static bool run_steps(struct runtime *rt, struct world *w, const struct msg *msg
 			ret->is_stored = show_refusal(rt, p, err, applied.name_is_taken);
 		return false;
 	}
-	if (!report(rt, p, applied.children, err))
+	if (report(rt, p, applied.children, err)) {
+		*ret = (struct result){ p->requeue_ms, plan_has_status(p) };
+		return true;
+	}
+	if (err->code != ERR_ENDING)
 		return false;
-	*ret = (struct result){ p->requeue_ms, plan_has_status(p) };
+	/* The object is gone, and its deletion may have been reconciled before these writes. The
+	 * next attempt removes those of them that have no owner, such as claims. */
+	*ret = (struct result){ .requeue_ms = 1 };
 	return true;
 }
 

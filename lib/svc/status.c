@@ -72,7 +72,7 @@ bool runtime_status_write(
 		meta_version(w->root), status);
 	runtime_keep_alive(rt);
 	if (!rt->kube.apply(rt->kube.self, p->arena, &apply, 1, err)) {
-		/* It was deleted meanwhile, and a change event for that follows. */
+		/* It was deleted meanwhile. */
 		if (err->code == ERR_NOT_FOUND)
 			err->code = ERR_ENDING;
 		return err_wrap(err, "write status");
