@@ -6,6 +6,7 @@
 #include "api-svc/follow/breaking.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -116,13 +117,17 @@ static void check_copies(struct sim *s, const struct change *c)
 				ref_text(s->arena, copies[i]));
 }
 
-/* An API that has moved to a SharedGateway no longer needs its Deployment. */
+/* An API that has moved to a SharedGateway no longer needs its Deployment. Until its calls have
+ * moved back, a late reconcile may still delete it, and the next one creates it again. */
 static bool orphan_is_needed(struct sim *s, struct ref ref)
 {
 	const struct json *api = store_get(&s->store, (struct ref){ KIND_API, ref.ns, ref.name });
+	const struct json *service =
+		store_get(&s->store, (struct ref){ KIND_SERVICE, ref.ns, ref.name });
 
 	return ref.kind == KIND_SERVICE ||
-	       (ref.kind == KIND_DEPLOYMENT && !json_path(api, "spec", "sharedGateway", NULL));
+	       (ref.kind == KIND_DEPLOYMENT && !json_path(api, "spec", "sharedGateway", NULL) &&
+		       !json_path(service, "spec", "selector", LABEL_SHARED_GATEWAY, NULL));
 }
 
 void check_change(struct sim *s, const struct change *c)
@@ -374,6 +379,20 @@ static struct json *without(struct arena *a, const struct json *list, const char
 	return out;
 }
 
+/* The simulated API server appends a new variable, wherever it was applied. The applied order still
+ * counts, because an annotation of the Deployment has the hash of its spec. */
+static void variables_unorder(struct arena *a, struct json *deployment)
+{
+	json_foreach (
+		container, json_path(deployment, "spec", "template", "spec", "containers", NULL)) {
+		struct json *by_name = json_object(a);
+
+		json_foreach (variable, json_get(container, "env"))
+			json_set(a, by_name, json_get_str(variable, "name"), json_dup(a, variable));
+		json_set(a, (struct json *)(uintptr_t)container, "env", by_name);
+	}
+}
+
 static struct json *plain(struct arena *a, const struct slot *x)
 {
 	struct json *o = json_dup(a, x->json);
@@ -383,6 +402,7 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	if (x->ref.kind == KIND_DEPLOYMENT) {
 		json_remove(json_sub(a, o, "spec"), "replicas");
 		json_remove(o, "status");
+		variables_unorder(a, o);
 	}
 	/* What a port is called depends on those that it has come to stand beside. */
 	if (x->ref.kind == KIND_SERVICE)

@@ -1,5 +1,7 @@
 #include "tests/sim/members.h"
 
+#include "api-svc/names.h"
+#include "api-svc/stage/footprint.h"
 #include "api-svc/stage/stage.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
@@ -8,6 +10,7 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/platform.h"
 #include "tests/sim/process.h"
 #include "tests/sim/sim.h"
 
@@ -132,6 +135,28 @@ static bool pack_has_member(struct arena *a, const struct json *pack, const char
 	       pack_has(a, pack, member, STAGE_CANDIDATE);
 }
 
+static bool offer_is_only_contested(struct arena *a, const struct json *offer)
+{
+	const struct stage candidate = stage_of_data(a, json_get(offer, "data"), true);
+	const struct footprint footprint = footprint_read(a, &candidate);
+
+	return !json_path(offer, "data", STAGE_ACCEPTED, NULL) &&
+	       vec_has_str(&footprint.paths.base, PLATFORM_CONTESTED_PATH);
+}
+
+/* A new or restored API has no accepted revision yet. If an edit then gives it a base path that may
+ * be taken, its gateway has nothing to fall back on. */
+static bool member_may_lack_revision(struct sim *s, struct ref api, const char *gateway)
+{
+	const struct ref offer = { KIND_SECRET, api.ns, names_member(s->arena, api.name, gateway) };
+
+	vec_foreach (const struct change *, c, &s->store.history[KIND_SECRET])
+		if (ref_eq(c->ref, offer) && c->at_us >= s->now_us - RECONCILE_US &&
+			offer_is_only_contested(s->arena, c->before))
+			return true;
+	return offer_is_only_contested(s->arena, store_get(&s->store, offer));
+}
+
 static void pack_check(struct sim *s, const struct change *c)
 {
 	vec_foreach (const struct slot *, api, &s->store.slots[KIND_API]) {
@@ -142,7 +167,8 @@ static void pack_check(struct sim *s, const struct change *c)
 			continue;
 		if (pack_has_member(s->arena, c->before, api->ref.name) &&
 			!pack_has_member(s->arena, c->after, api->ref.name) &&
-			!pack_has_predecessor(s, c->before, api))
+			!pack_has_predecessor(s, c->before, api) &&
+			!member_may_lack_revision(s, api->ref, service_gateway(service)))
 			sim_violated(s, "%s drops %s while its Service selects that gateway",
 				ref_text(s->arena, c->ref), ref_text(s->arena, api->ref));
 	}

@@ -144,8 +144,8 @@ static void team_edit(struct team *team, const struct vec *apis)
 		break;
 	default:
 		team_patch(team, *api,
-			json_format(
-				a, "{'ingressHostname':'api.example','basePath':'/contested'}"));
+			json_format(a, "{'ingressHostname':'api.example','basePath':%s}",
+				PLATFORM_CONTESTED_PATH));
 	}
 }
 

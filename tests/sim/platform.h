@@ -6,6 +6,9 @@
 
 #include <stdint.h>
 
+/* The base path for which the APIs compete. */
+#define PLATFORM_CONTESTED_PATH "/contested"
+
 struct sim;
 struct vec;
 
