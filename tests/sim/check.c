@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "api-svc/follow/breaking.h"
+#include "api-svc/pod/credentials.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
 #include "lib/api/gateway_pod.h"
@@ -393,12 +394,29 @@ static void variables_unorder(struct arena *a, struct json *deployment)
 	}
 }
 
+/* Removes the hashes that are salted with the uid of a Secret, which may have been created twice.
+ * The contents that they stand for are still compared. */
+static void salted_hashes_remove(struct arena *a, const struct slot *x, struct json *copy)
+{
+	if (x->ref.kind == KIND_SECRET)
+		json_foreach (entry, json_get(x->json, "data"))
+			if (str_ends(json_key(entry), CREDENTIALS_VERSION))
+				json_remove(json_sub(a, copy, "data"), json_key(entry));
+	if (!kind_is_ours(x->ref.kind))
+		return;
+	struct json *status = json_sub(a, copy, "status");
+
+	json_remove(json_sub(a, status, "volumes"), "hashes");
+	json_remove(json_sub(a, status, "packs"), "hash");
+}
+
 static struct json *plain(struct arena *a, const struct slot *x)
 {
 	struct json *o = json_dup(a, x->json);
 	struct json *status = json_sub(a, o, "status");
 
 	json_set(a, o, "metadata", plain_metadata(a, x->json));
+	salted_hashes_remove(a, x, o);
 	if (x->ref.kind == KIND_DEPLOYMENT) {
 		json_remove(json_sub(a, o, "spec"), "replicas");
 		json_remove(o, "status");
@@ -421,6 +439,18 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	return o;
 }
 
+/* An API that is deleted while no watcher runs leaves the records of its claims, which any other
+ * API can take over (ADR 175). A run without trouble must leave none. */
+static bool is_lapsed_claim(struct sim *s, const struct slot *x)
+{
+	const struct json *data = json_get(x->json, "data");
+	const struct ref holder = { KIND_API, json_get_str(data, "namespace"),
+		json_get_str(data, "api") };
+
+	return x->ref.kind == KIND_CONFIG_MAP && str_starts(x->ref.name, "claim-") &&
+	       !store_get(&s->store, holder);
+}
+
 static bool depends_on_the_past(const struct slot *x)
 {
 	return is_of_build(x) || is_earlier_document(x);
@@ -431,14 +461,15 @@ static int by_text(const void *x, const void *y)
 	return strcmp(*(char *const *)x, *(char *const *)y);
 }
 
-char *check_dump(struct sim *s, struct arena *a)
+char *check_dump(struct sim *s, struct arena *a, bool had_trouble)
 {
 	struct vec lines = { .n = 0 };
 	struct str text;
 
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
-			if (x->json && is_judged(kind) && !depends_on_the_past(x))
+			if (x->json && is_judged(kind) && !depends_on_the_past(x) &&
+				!(had_trouble && is_lapsed_claim(s, x)))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
 						json_canonical(a, plain(a, x))));

@@ -22,6 +22,6 @@ void check_quiet(struct sim *s);
 
 /* A line per object, without what may differ from run to run: versions, times, how an image came to
  * be, names of ports. */
-char *check_dump(struct sim *s, struct arena *a);
+char *check_dump(struct sim *s, struct arena *a, bool had_trouble);
 
 #endif

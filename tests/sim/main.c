@@ -128,7 +128,7 @@ static void run(
 	*ret = (struct result){ .ok = run_phases(s, o), .steps = s->steps };
 	(void)snprintf(ret->why, sizeof(ret->why), "%s", s->violation);
 	if (ret->ok)
-		ret->dump = strdup(check_dump(s, a));
+		ret->dump = strdup(check_dump(s, a, faults));
 	sim_free(s);
 }
 
