@@ -225,7 +225,7 @@ void gateways_observe(struct sim *s, struct world *w)
  * unrecorded is taken for new. Later reconciles correct both. */
 static void check_served(struct sim *s, struct ref secret, const char *revision, const char *claim)
 {
-	if (s->trouble.stall > 0)
+	if (sim_may_be_stalled(s))
 		return;
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_POD]) {
 		const struct json *status = json_get(x->json, "status");

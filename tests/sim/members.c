@@ -14,11 +14,6 @@
 #include "tests/sim/process.h"
 #include "tests/sim/sim.h"
 
-enum {
-	/* A reconcile may act on what it has read this long ago, unless its process is paused. */
-	RECONCILE_US = 5 * US_PER_S,
-};
-
 static const struct json *namesake_get(struct sim *s, enum kind kind, struct ref ref)
 {
 	return store_get(&s->store, (struct ref){ kind, ref.ns, ref.name });
@@ -85,7 +80,7 @@ static bool stall_may_hide_deletion(struct sim *s, struct ref ref)
 {
 	vec_foreach (const struct change *, c, &s->store.history[ref.kind])
 		if (ref_eq(c->ref, ref) && !c->after && c->at_us >= s->now_us - STALL_US)
-			return s->trouble.stall > 0;
+			return sim_may_be_stalled(s);
 	return false;
 }
 

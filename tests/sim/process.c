@@ -94,8 +94,10 @@ void inside_travel(struct process *p)
 		give_way(p);
 	if (chance_hits(&s->chance, s->trouble.crash))
 		crash(p);
-	if (chance_hits(&s->chance, s->trouble.stall))
+	if (chance_hits(&s->chance, s->trouble.stall)) {
 		us = (int64_t)chance_of(&s->chance, STALL_US);
+		s->stall_acts_until_us = s->now_us + STALL_US + RECONCILE_US;
+	}
 	wait_until(p, s->now_us + us);
 	if (chance_hits(&s->chance, s->trouble.crash))
 		crash(p);

@@ -10,6 +10,9 @@
 
 #define STALL_US (40 * US_PER_S) /* the longest time for which a call stalls */
 
+/* A reconcile may act on what it has read this long ago, unless its process is paused. */
+#define RECONCILE_US (5 * US_PER_S)
+
 struct process *process_new(struct sim *s, enum role role, const char *name);
 void process_free(struct process *p);
 

@@ -81,3 +81,8 @@ void sim_violated(struct sim *s, const char *fmt, ...)
 	va_end(ap);
 	sim_trace(s, "VIOLATION", "%s", s->violation);
 }
+
+bool sim_may_be_stalled(const struct sim *s)
+{
+	return s->trouble.stall > 0 || s->now_us < s->stall_acts_until_us;
+}

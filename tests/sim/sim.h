@@ -86,7 +86,8 @@ struct sim {
 	uint64_t order;
 	struct process *processes[MAX_PROCESSES];
 	size_t n_processes;
-	int64_t bus_back_us; /* not before then the bus answers */
+	int64_t bus_back_us;	     /* not before then the bus answers */
+	int64_t stall_acts_until_us; /* when the last stalled reconcile has certainly ended */
 	uint64_t steps;
 	uint64_t writes; /* by us, without Lease and Events */
 	int64_t last_write_us;
@@ -97,5 +98,9 @@ void sim_at(struct sim *s, int64_t due_us, struct task t);
 struct task *sim_take_task(struct sim *s); /* the first that is due; there must be one */
 void sim_trace(struct sim *s, const char *who, const char *fmt, ...) PRINTF_LIKE(3, 4);
 void sim_violated(struct sim *s, const char *fmt, ...) PRINTF_LIKE(2, 3);
+
+/* Returns whether a process may act on what it saw before a pause, even if the faults have stopped.
+ */
+bool sim_may_be_stalled(const struct sim *s);
 
 #endif
