@@ -87,8 +87,6 @@ static void render(struct plan *p, const struct vec *all)
 	if (!keeper) {
 		take_away(p, KEEPER_CONFIG_MAP);
 		take_away(p, CALLER_POLICIES_CONFIG_MAP);
-		/* This one goes last, because the watcher repeats a lost deletion while it exists.
-		 */
 		take_away(p, POLICIES_CONFIG_MAP);
 		return;
 	}

@@ -81,7 +81,7 @@ static void resync_job(struct index *ix, struct job *j)
 	graph_due_job(ix, j);
 }
 
-/* Makes ratelimit-svc rewrite a namespace's ConfigMap of policies, in case the deletion of a
+/* Makes ratelimit-svc rewrite a namespace's ConfigMaps of policies, in case the deletion of a
  * RateLimiting was missed. Any deletion triggers that rewrite, so this reports the deletion of a
  * RateLimiting that does not exist. */
 static void resync_policies(struct index *ix, const struct node *document)
@@ -113,7 +113,7 @@ void index_compare_all(struct index *ix)
 		if (n->job)
 			resync_job(ix, n->job);
 	for (struct node *n = ix->nodes[KIND_CONFIG_MAP]; n; n = n->hh.next)
-		if (n->present && str_eq(node_name(n), POLICIES_CONFIG_MAP))
+		if (n->present && str_starts(node_name(n), POLICIES_CONFIG_MAP))
 			resync_policies(ix, n);
 	arena_reset(ix->scratch);
 }

@@ -15,6 +15,7 @@ struct arena;
 struct err;
 struct json;
 
+/* The names of all of ratelimit-svc's ConfigMaps begin with this one. */
 #define POLICIES_CONFIG_MAP "policy-configmap"
 /* The same without resource policies: it changes only when what tokens may name does. Not there as
  * long as nobody made a RateLimiting of these types. */

@@ -224,6 +224,17 @@ static void a_complete_comparison_has_the_policies_of_each_namespace_rendered(vo
 	is_quiet(s);
 }
 
+static void a_resync_finds_policies_whose_main_config_map_is_gone(void **state)
+{
+	SCENE;
+
+	puts_object(s, KIND_CONFIG_MAP, "policy-configmap-callers", NULL);
+	puts_object(s, KIND_CONFIG_MAP, "policy-configmap-keeper", NULL);
+	lists_end(s);
+	says(s, "cr.ratelimiting.shop.policy-configmap", "deleted");
+	is_quiet(s);
+}
+
 static void a_record_from_the_future_is_told_by_a_complete_comparison(void **state)
 {
 	SCENE;
@@ -527,6 +538,7 @@ int main(void)
 		IN_A_SCENE(an_object_marked_for_deletion_is_woken_once),
 		IN_A_SCENE(a_complete_comparison_tells_who_has_something_left_to_do),
 		IN_A_SCENE(a_complete_comparison_has_the_policies_of_each_namespace_rendered),
+		IN_A_SCENE(a_resync_finds_policies_whose_main_config_map_is_gone),
 		IN_A_SCENE(a_record_from_the_future_is_told_by_a_complete_comparison),
 		IN_A_SCENE(after_a_restart_settled_objects_are_left_alone),
 		IN_A_SCENE(a_complete_comparison_has_the_configuration_recorded),
