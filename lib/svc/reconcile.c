@@ -120,15 +120,9 @@ static bool run_steps(struct runtime *rt, struct world *w, const struct msg *msg
 			ret->is_stored = show_refusal(rt, p, err, applied.name_is_taken);
 		return false;
 	}
-	if (report(rt, p, applied.children, err)) {
-		*ret = (struct result){ p->requeue_ms, plan_has_status(p) };
-		return true;
-	}
-	if (err->code != ERR_ENDING)
+	if (!report(rt, p, applied.children, err))
 		return false;
-	/* The object is gone, and its deletion may have been reconciled before these writes. The
-	 * next attempt removes those of them that have no owner, such as claims. */
-	*ret = (struct result){ .requeue_ms = 1 };
+	*ret = (struct result){ p->requeue_ms, plan_has_status(p) };
 	return true;
 }
 
@@ -182,8 +176,8 @@ static void success_log(
 			str_empty(msg->image) ? KV_END : kv_str("image", msg->image));
 }
 
-struct outcome runtime_reconcile(
-	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt)
+static struct outcome reconcile_once(struct runtime *rt, struct arena *a, const struct msg *msg,
+	unsigned int attempt, bool *ret_may_be_gone)
 {
 	struct world w = { .arena = a,
 		.published_s = rt->in_hand ? rt->in_hand->stored_s : 0,
@@ -204,10 +198,23 @@ struct outcome runtime_reconcile(
 			&w, msg, rt->clock.monotonic_us(rt->clock.self) - start, result.requeue_ms);
 	} else {
 		o = not_done(rt, msg, &err, attempt);
+		*ret_may_be_gone = w.root && err.code == ERR_ENDING;
 		if (!result.is_stored && !rt->service->show_refusal &&
 			failure_lasts(&w, &err, rt->clock.monotonic_us(rt->clock.self) - start))
 			runtime_status_retrying(rt, &w, &err);
 	}
 	log_context(NULL, NULL);
 	return result.is_stored ? (struct outcome){ false, 0 } : o;
+}
+
+struct outcome runtime_reconcile(
+	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt)
+{
+	bool may_be_gone = false;
+	const struct outcome o = reconcile_once(rt, a, msg, attempt, &may_be_gone);
+
+	/* Another replica may have reconciled the deletion before this one wrote objects without an
+	 * owner, such as claims. A second pass removes them. A redelivery cannot do that, because
+	 * the deletion's change event has replaced this message. */
+	return may_be_gone ? reconcile_once(rt, a, msg, attempt + 1, &may_be_gone) : o;
 }

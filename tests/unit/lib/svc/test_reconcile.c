@@ -329,32 +329,55 @@ static void a_plan_for_a_missing_child_does_not_overwrite_a_new_one(void **state
 		memory_get(&f.memory, KIND_SECRET, "shop", "copy"), "data", "newer", NULL));
 }
 
-static void in_a_namespace_that_ends_nothing_is_made_nor_told(void **state UNUSED)
+static bool ending_apply(void *self UNUSED, struct arena *a UNUSED,
+	struct kube_apply *applies UNUSED, size_t n UNUSED, struct err *err)
+{
+	return err_set(err, ERR_ENDING, "the namespace is being terminated");
+}
+
+static void in_a_namespace_that_ends_nothing_is_retried_or_counted_as_failed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct copier f;
 
 	copier_start(&f, a);
 	copier_put_original(&f);
-	f.memory.fail_call = 3; /* after two reads: the copy is made */
-	f.memory.fail_code = ERR_ENDING;
+	f.rt.kube.apply = ending_apply;
 	assert_false(copier_look(&f, NULL).again);
-	assert_int_equal(f.memory.calls, 3);
+	assert_int_equal(f.rt.counts.failed, 0);
 	assert_int_equal(f.memory.writes, 0);
 }
 
-static void an_object_that_goes_meanwhile_is_reconciled_once_more(void **state UNUSED)
+static int deletions_reconciled;
+
+/* Deletes the object between this reconcile's reads and its writes. */
+static bool deleting_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
+	const struct kube_ops *kube = &rival->memory.kube;
+
+	if (!w->root) {
+		deletions_reconciled++;
+		return true;
+	}
+	assert_true(kube->remove(kube->self, w->arena, w->root_ref, NULL, err));
+	return secret_reconcile(w, p, err);
+}
+
+/* The deletion's change event has replaced this message, so the bus cannot deliver it again. */
+static void an_object_that_goes_meanwhile_is_reconciled_again_at_once(void **state UNUSED)
+{
+	const struct service writer = { .name = "copier",
+		.about = "test",
+		.needs = secret_needs,
+		.reconcile = deleting_reconcile };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct copier f;
+	static struct copier f;
 
 	copier_start(&f, a);
-	copier_put_original(&f);
-	f.memory.fail_call = 5; /* the copy is made and told of: its status is written */
-	f.memory.fail_code = ERR_NOT_FOUND;
-	assert_true(copier_look(&f, NULL).again);
-	assert_int_equal(f.memory.calls, 5);
-	assert_null(copier_ready(&f));
+	f.rt.service = &writer;
+	rival = &f;
+	assert_false(copier_look(&f, NULL).again);
+	assert_int_equal(deletions_reconciled, 1);
 }
 
 static void failing_at_any_call_still_converges(void **state UNUSED)
@@ -509,8 +532,8 @@ int main(void)
 		cmocka_unit_test(a_child_that_is_looked_at_is_mended_without_being_told),
 		cmocka_unit_test(an_unrecorded_addition_to_a_secret_is_removed),
 		cmocka_unit_test(a_plan_for_a_missing_child_does_not_overwrite_a_new_one),
-		cmocka_unit_test(in_a_namespace_that_ends_nothing_is_made_nor_told),
-		cmocka_unit_test(an_object_that_goes_meanwhile_is_reconciled_once_more),
+		cmocka_unit_test(in_a_namespace_that_ends_nothing_is_retried_or_counted_as_failed),
+		cmocka_unit_test(an_object_that_goes_meanwhile_is_reconciled_again_at_once),
 		cmocka_unit_test(failing_at_any_call_still_converges),
 		cmocka_unit_test(a_deleted_root_writes_no_status),
 		cmocka_unit_test(the_transition_time_moves_only_with_the_status),
