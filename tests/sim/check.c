@@ -380,20 +380,6 @@ static struct json *without(struct arena *a, const struct json *list, const char
 	return out;
 }
 
-/* The simulated API server appends a new variable, wherever it was applied. The applied order still
- * counts, because an annotation of the Deployment has the hash of its spec. */
-static void variables_unorder(struct arena *a, struct json *deployment)
-{
-	json_foreach (
-		container, json_path(deployment, "spec", "template", "spec", "containers", NULL)) {
-		struct json *by_name = json_object(a);
-
-		json_foreach (variable, json_get(container, "env"))
-			json_set(a, by_name, json_get_str(variable, "name"), json_dup(a, variable));
-		json_set(a, (struct json *)(uintptr_t)container, "env", by_name);
-	}
-}
-
 /* Removes the hashes that are salted with the uid of a Secret, which may have been created twice.
  * The contents that they stand for are still compared. */
 static void salted_hashes_remove(struct arena *a, const struct slot *x, struct json *copy)
@@ -420,7 +406,6 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	if (x->ref.kind == KIND_DEPLOYMENT) {
 		json_remove(json_sub(a, o, "spec"), "replicas");
 		json_remove(o, "status");
-		variables_unorder(a, o);
 	}
 	/* What a port is called depends on those that it has come to stand beside. */
 	if (x->ref.kind == KIND_SERVICE)
@@ -439,8 +424,8 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	return o;
 }
 
-/* An API that is deleted while no watcher runs leaves the records of its claims, which any other
- * API can take over (ADR 175). A run without trouble must leave none. */
+/* If a deletion's change event is lost, the API's claims remain, and any other API can take them
+ * over (ADR 175). Only the run without faults shows that a deletion releases them. */
 static bool is_lapsed_claim(struct sim *s, const struct slot *x)
 {
 	const struct json *data = json_get(x->json, "data");

@@ -206,17 +206,37 @@ static const struct json *find(
 
 static void merge(struct arena *a, enum kind kind, struct json *into, const struct json *from);
 
-static void merge_list(struct arena *a, enum kind kind, struct json *into,
-	const struct list_type *t, const struct json *from)
+/* Adds an applied item to `out`, and returns whether the live list has it already. */
+static bool item_merge(struct arena *a, enum kind kind, const struct list_type *t,
+	const struct json *live, const struct json *item, struct json *out)
 {
-	json_foreach (item, from) {
-		struct json *have = item_of(a, t, into, item_key(a, t, item));
+	const struct json *have = item_of(a, t, live, item_key(a, t, item));
+	struct json *merged = json_dup(a, have ? have : item);
 
-		if (have)
-			merge(a, kind, have, item);
-		else
-			json_add(into, json_dup(a, item));
+	if (have)
+		merge(a, kind, merged, item);
+	json_add(out, merged);
+	return have != NULL;
+}
+
+/* The applied items take the places of their live versions, in the applied order. */
+static struct json *lists_merge(struct arena *a, enum kind kind, const struct list_type *t,
+	const struct json *live, const struct json *applied)
+{
+	const struct json *next = json_first(applied);
+	struct json *out = json_array(a);
+
+	json_foreach (item, live) {
+		if (!item_of(a, t, applied, item_key(a, t, item))) {
+			json_add(out, json_dup(a, item));
+			continue;
+		}
+		for (bool is_taken = false; next && !is_taken; next = json_next(next))
+			is_taken = item_merge(a, kind, t, live, next, out);
 	}
+	for (; next; next = json_next(next))
+		item_merge(a, kind, t, live, next, out);
+	return out;
 }
 
 static void merge(struct arena *a, enum kind kind, struct json *into, const struct json *from)
@@ -229,7 +249,7 @@ static void merge(struct arena *a, enum kind kind, struct json *into, const stru
 		if (json_is_object(m) && json_is_object(have) && !is_atomic_map(kind, key))
 			merge(a, kind, (struct json *)(uintptr_t)have, m);
 		else if (t && json_is_array(have))
-			merge_list(a, kind, (struct json *)(uintptr_t)have, t, m);
+			json_set(a, into, key, lists_merge(a, kind, t, have, m));
 		else
 			json_set(a, into, key, json_dup(a, m));
 	}

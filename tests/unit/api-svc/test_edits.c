@@ -156,7 +156,7 @@ static struct json *outcome_of(struct served *s)
 			json_set_str(s->arena, applied, json_get_str(child, "applied"), "");
 	return json_format(s->arena, "[0,%j,%s,%j,[%s,%s],%j]", applied, served_stage(s),
 		served_template(s), r.image, r.force,
-		json_get(json_first(served_status(s, "conditions")), "status"));
+		json_get(status_condition(served_get(s, KIND_API, "store"), "Accepted"), "status"));
 }
 
 static int effect_of(const char *const edit[3])

@@ -2,6 +2,7 @@
  * calls is made to both, and what comes back is compared. Run under with-apiserver.sh. */
 /* full (wide): it tests the simulated API server */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -40,6 +41,10 @@ struct step {
 #define DEP_SPEC(image)                                                                                   \
 	"'spec':{'selector':{'matchLabels':{'app':'d1'}},'template':{'metadata':{'labels':{'app':'d1'}}," \
 	"'spec':{'containers':[{'name':'main','image':'" image "'}]}}}}"
+#define DEP_ENV(variables)                                                                         \
+	DEP("},'spec':{'template':{'spec':{'containers':[{'name':'main','env':[" variables         \
+	    "]}]}}}}")
+#define ENV "spec.template.spec.containers.0.env"
 #define JOB(image)                                                                                   \
 	"{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':'j1'},'spec':{'template':{'spec':" \
 	"{'restartPolicy':'Never','containers':[{'name':'main','image':'" image "'}]}}}}"
@@ -162,6 +167,12 @@ static const struct step steps[] = {
 	{ APPLY, "m1", DEP(",'annotations':{'x':'1'},'labels':{'y':'1'}},") DEP_SPEC("i:1"),
 		{ "metadata.generation" } },
 	{ APPLY, "m1", DEP("},") DEP_SPEC("i:2"), { "metadata.generation" } },
+	/* A merged list follows the applied order, and keeps the items of other managers. */
+	{ APPLY, "m3", DEP_ENV("{'name':'A'},{'name':'C'}"), { ENV } },
+	{ APPLY, "m3", DEP_ENV("{'name':'A'},{'name':'B'},{'name':'C'}"), { ENV } },
+	{ APPLY, "m3", DEP_ENV("{'name':'C'},{'name':'A'},{'name':'B'}"), { ENV } },
+	{ APPLY, "m4", DEP_ENV("{'name':'X'}"), { ENV } },
+	{ APPLY, "m3", DEP_ENV("{'name':'D'},{'name':'C'},{'name':'B'},{'name':'E'}"), { ENV } },
 	{ APPLY, "m2",
 		DEP("},'spec':{'template':{'spec':{'containers':[{'name':'main','imagePullPolicy':'Always'},"
 		    "{'name':'other','image':'o:1','imagePullPolicy':'Always'}]}}}}"),
@@ -226,7 +237,7 @@ static const char *value_at(struct side *s, const struct json *o, const char *pa
 	char *save = NULL;
 
 	for (char *key = strtok_r(rest, ".", &save); key; key = strtok_r(NULL, ".", &save))
-		o = json_get(o, key);
+		o = json_is_array(o) ? json_at(o, strtoul(key, NULL, 10)) : json_get(o, key);
 	return o ? json_canonical(s->a, o) : "nothing";
 }
 
