@@ -146,14 +146,17 @@ enum source_state member_source(
 	const struct inputs *in, const struct member *m, const char *name, const struct json **ret)
 {
 	const struct json *secret = world_get(in->world, KIND_SECRET, in->ns, name);
+	const struct ref api = { KIND_API, in->ns, m->name };
 
 	*ret = NULL;
 	if (m->uid && str_eq(json_get_str(meta_controller(secret), "uid"), m->uid)) {
 		*ret = secret;
 		return SOURCE_CONTROLLED;
 	}
-	if (m->is_unlisted ||
-		object_is_orphan_of(secret, (struct ref){ KIND_API, in->ns, m->name }))
+	if (m->is_unlisted || object_is_orphan_of(secret, api))
 		return SOURCE_AWAITED;
-	return !secret && str_eq(m->uid, m->packed_uid) ? SOURCE_AWAITED : SOURCE_NONE;
+	if (!str_eq(m->uid, m->packed_uid))
+		return SOURCE_NONE;
+	/* A Secret with the API's former uid is older than the files packed for its present one. */
+	return !secret || object_is_child_of(secret, api) ? SOURCE_AWAITED : SOURCE_NONE;
 }

@@ -30,6 +30,14 @@ bool object_is_orphan_of(const struct json *object, struct ref owner)
 	       str_eq(meta_label(object, LABEL_OWNER), label);
 }
 
+bool object_is_child_of(const struct json *object, struct ref owner)
+{
+	const struct json *controller = meta_controller(object);
+
+	return kind_by_name(json_get_str(controller, "kind")) == owner.kind &&
+	       str_eq(json_get_str(controller, "name"), owner.name);
+}
+
 void child_record(struct world *w, const struct json *object)
 {
 	const struct ref ref = ref_of(object);

@@ -16,6 +16,9 @@ struct world;
 bool object_is_orphan(const struct json *object);
 bool object_is_orphan_of(const struct json *object, struct ref owner);
 
+/* Returns whether the object's controller has the owner's kind and name, whatever its uid. */
+bool object_is_child_of(const struct json *object, struct ref owner);
+
 /* Adds an object to status.children of w->root, with an empty hash, unless it is listed there.
  * Services then treat it like any child that has to be written again. */
 void child_record(struct world *w, const struct json *object);

@@ -171,16 +171,6 @@ static bool is_ours(const struct plan *p, const struct item *it)
 	return str_eq(json_get_str(meta_controller(it->live), "uid"), meta_uid(p->world->root));
 }
 
-/* A child of an object that had the root's name before it: the garbage collector is about to take
- * it. */
-static bool is_a_predecessors(const struct plan *p, const struct item *it)
-{
-	const struct json *owner = meta_controller(it->live);
-
-	return kind_by_name(json_get_str(owner, "kind")) == p->world->root_ref.kind &&
-	       str_eq(json_get_str(owner, "name"), p->world->root_ref.name);
-}
-
 static const char *owner_text(struct arena *a, const struct json *object)
 {
 	const struct json *owner = meta_controller(object);
@@ -198,7 +188,8 @@ static bool fence(struct plan *p, struct item *it, struct err *err)
 	/* The generation of an orphan is that of its former owner. */
 	if (!it->live || (it->plan->flags & PLAN_FOREIGN) || is_adoptable(p, it))
 		return true;
-	if (!is_ours(p, it) && is_a_predecessors(p, it))
+	/* The garbage collector is about to delete the child of an earlier namesake. */
+	if (!is_ours(p, it) && object_is_child_of(it->live, p->world->root_ref))
 		return err_set(err, ERR_CONFLICT,
 			"%s still belongs to a deleted %s of the same name",
 			ref_text(p->arena, it->ref), kind_info(p->world->root_ref.kind)->kind);

@@ -197,13 +197,17 @@ static void assert_member_outlasts_cached(enum kind kind, const char *name)
 	assert_true(object_cache_get(s->rt.cache, a, &earlier,
 		(struct object_cache_hint){ .now_ms = s->memory.now_ms }));
 	store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
-	store_restore(&s->memory.store, (struct ref){ KIND_SHARED_GATEWAY, "shop", "team" });
 	s->memory.now_ms += OBJECT_CACHE_NEW_MS + 1;
 	served_reconcile(s);
-	object_cache_put(s->rt.cache, a, &earlier, 0, s->memory.now_ms);
-	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	/* The second replica finds the packs with the new uid, but still no status. */
+	for (int replica = 0; replica < 2; replica++) {
+		store_restore(
+			&s->memory.store, (struct ref){ KIND_SHARED_GATEWAY, "shop", "team" });
+		object_cache_put(s->rt.cache, a, &earlier, 0, s->memory.now_ms);
+		sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+		sharing_assert_file(s, "team", "store_keys.json", "first");
+	}
 	object_cache_free(s->rt.cache);
-	sharing_assert_file(s, "team", "store_keys.json", "first");
 }
 
 static void inputs_cached_before_a_restore_remove_no_member(void **state UNUSED)
