@@ -16,7 +16,7 @@ state_of_cluster() {
 STATE=${APIM_STATE:-$(state_of_cluster)}
 CACHE=${APIM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/apim-operator}
 TOOLS_BIN=$REPO/build/tools/bin # links to the built programs
-GO_RELEASE=go1.26.8             # that go.sh installs if the machine needs it
+GO_RELEASE=go1.27.5             # that go.sh installs if the machine needs it
 GO_ROOT=$CACHE/$GO_RELEASE
 CONDA_FORGE=${CONDA_FORGE:-https://conda.anaconda.org/conda-forge/linux-64} # or a mirror
 PATH=$GO_ROOT/bin:$PATH
@@ -89,7 +89,7 @@ image_of() {
 	local tag
 	case $1 in
 	nats) tag=$(module_version github.com/nats-io/nats-server/v2 "$(shipped_module_of nats)") ;;
-	kaniko) tag=$(module_version github.com/osscontainertools/kaniko "$(shipped_module_of kaniko)")-4 ;; # raise the suffix with every change of that folder
+	kaniko) tag=$(module_version github.com/osscontainertools/kaniko "$(shipped_module_of kaniko)")-5 ;; # raise the suffix with every change of that folder
 	coredns) tag=$(module_version github.com/coredns/coredns) ;;
 	metrics-server) tag=$(module_version sigs.k8s.io/metrics-server) ;;
 	metallb-controller) tag=$(module_version go.universe.tf/metallb) ;;

@@ -2,7 +2,7 @@
 // that a module download does not have; "replace" names their released versions.
 module example.org/apim/local/tools
 
-go 1.26.3
+go 1.27.0
 
 tool (
 	github.com/nats-io/natscli/nats
