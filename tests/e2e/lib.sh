@@ -41,7 +41,18 @@ CLEANUP=() # commands, run in reverse order however the story ends
 k() { kubectl -n "$NS" "$@"; }
 ks() { kubectl -n "$SYSTEM" "$@"; }
 # Deletes ConfigMaps of the operator and the record of their last valid values: the defaults are back.
-unconfigure() { ks delete configmap "$@" operator-status --ignore-not-found --wait=false >/dev/null; }
+unconfigure() {
+	ks delete configmap "$@" operator-status --ignore-not-found --wait=false >/dev/null
+	(($# == 0)) || poll 60 /dev/null record_forgets "$@"
+}
+# A reconcile that began before the deletion can write the old values again, and they would then stay.
+record_forgets() {
+	local is_stale
+	is_stale=$(ks get configmap operator-status -o json | jq 'any(.data | keys[]; split(".")[0] | IN($ARGS.positional[]))' --args "$@") || return
+	[[ $is_stale == true ]] || return 0
+	ks delete configmap operator-status --ignore-not-found --wait=false
+	return 1
+}
 
 finish() {
 	local status=$? i
@@ -267,7 +278,7 @@ build_in() {
 }
 set_build_namespace() {
 	ks patch configmap controller-config --type=merge -p "$(jq -n --arg ns "$1" '{data: {buildNamespace: (if $ns == "" then null else $ns end)}}')" >/dev/null
-	[[ -n $1 ]] || unconfigure operator-status # a removed key keeps its last value
+	[[ -n $1 ]] || ks delete configmap operator-status --ignore-not-found >/dev/null # a removed key keeps its last value
 }
 revision() { k get api "$1" -o jsonpath='{.status.revision}'; }
 # revised API REVISION: all pods have another one.
