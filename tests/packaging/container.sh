@@ -19,7 +19,7 @@ git init -q
 
 has_ended() { ! kill -0 "$try"; }
 has_settled() { grep 'Ctrl-C stops' "$work/try.log" || has_ended; }
-call() { bash -c "$(grep -m 1 '^  curl ' "$work/try.log") -sS --noproxy 127.0.0.1" | grep Apples; }
+call() { bash -c "$(grep -m 1 '^  curl -k https://127\.0\.0\.1:' "$work/try.log") -sS --noproxy 127.0.0.1" | grep Apples; }
 is_silent() { ! call; }
 plans_one_architecture() { ARCHITECTURES=amd64 deploy/container.sh dist --dry-run | grep 'for arch in amd64;'; }
 
