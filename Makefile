@@ -3,7 +3,7 @@
 #   BUILD=dir     where outputs go (default build)
 #   SAN=a,b       sanitizers: address,undefined or thread
 #   MODE=debug    no optimisation
-#   CC=clang      another compiler (its own variant folder)
+#   CC=clang-22   another compiler (its own variant folder)
 #   WERROR=       do not stop at warnings
 #   V=1           show commands
 SHELL   := /bin/bash
@@ -13,6 +13,7 @@ BUILD   ?= build
 VARIANT := $(if $(SAN),san-$(subst $(comma),-,$(SAN)),$(or $(MODE),release))$(if $(findstring clang,$(CC)),-clang)
 B       := $(BUILD)/$(VARIANT)
 Q       := $(if $(V),,@)
+export PATH := $(shell . deploy/local/env.sh; echo "$$PATH")
 define newline
 
 
@@ -36,16 +37,15 @@ COMPILE   = $(CCACHE) $(CC)
 CCACHE   := $(shell command -v ccache)
 
 # By default, char is signed on amd64 and unsigned on arm64, so the tests of one would not cover the other.
-STD    := -std=c17 -D_GNU_SOURCE -funsigned-char
+STD    := -std=c23 -D_GNU_SOURCE -funsigned-char
 WARN   := -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition \
           -Wwrite-strings -Wpointer-arith -Wcast-qual -Wundef -Wvla -Wformat=2 -Wimplicit-fallthrough -Wswitch-enum \
           -Wnull-dereference
 CONV   := -Wconversion
 WERROR ?= -Werror
 OPT    := $(if $(filter debug,$(MODE)),-O0,$(if $(SAN),-O1,-O2))
-cc-option = $(shell $(CC) $1 -Werror -xc -c /dev/null -o /dev/null 2>/dev/null && echo $1)
-HARDEN := -g -fno-common -fstack-protector-strong $(call cc-option,-fstack-clash-protection) -fPIC \
-          $(if $(SAN)$(filter debug,$(MODE)),,-D_FORTIFY_SOURCE=2 $(call cc-option,-ftrivial-auto-var-init=zero))
+HARDEN := -g -fno-common -fstack-protector-strong -fstack-clash-protection -fPIC \
+          $(if $(SAN)$(filter debug,$(MODE)),,-D_FORTIFY_SOURCE=2 -ftrivial-auto-var-init=zero)
 SANFLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer)
 ALL_CFLAGS = $(STD) $(WARN) $(WERROR) $(OPT) $(HARDEN) $(SANFLAGS) $(CFLAGS) -ffile-prefix-map=$(CURDIR)=. -I. -I$B/gen -MMD -MP
 ALL_LDFLAGS := -pie -Wl,-z,relro,-z,now,-z,noexecstack,--as-needed $(SANFLAGS)
@@ -90,14 +90,16 @@ portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 all: services tools ## build everything: services, apictl, toolkit, gateway
 services: $(SERVICES:%=$B/bin/%) $B/bin/portal-svc $B/bin/bus-access
 tools: $B/bin/apictl $(PLUGINS:%=$B/bin/%) $B/man/apictl.1 $B/bin/toolkit gateway
-.PHONY: services tools gateway
+.PHONY: services tools gateway toolchain
+toolchain:
+	$(Q)deploy/local/toolchain.sh
 
 $B/libcore.a: $(lib_obj)
 	$(Q)rm -f $@ && $(AR) rcs $@ $(objects)
 $B/libgateway.a: $(pure_obj)
 	$(Q)rm -f $@ && $(AR) rcs $@ $(objects)
 
-$B/obj/%.o: %.c | $B/gen/proto/bus.pb-c.h
+$B/obj/%.o: %.c | $B/gen/proto/bus.pb-c.h toolchain
 	@mkdir -p $(@D)
 	@echo "  CC   $<"
 	$(Q)$(COMPILE) $(ALL_CFLAGS) $(if $(filter tests/%,$<),,$(CONV)) $(call pkg_of,$<) $(if $(filter tests/%,$<),$(TEST_CFLAGS)) -c $< -o $@
@@ -105,7 +107,7 @@ $B/obj/%.o: %.c | $B/gen/proto/bus.pb-c.h
 $B/gen/proto/%.pb-c.c $B/gen/proto/%.pb-c.h: proto/%.proto
 	@mkdir -p $(@D)
 	$(Q)protoc-c --c_out=$B/gen $<
-$B/gen/proto/%.pb-c.o: $B/gen/proto/%.pb-c.c
+$B/gen/proto/%.pb-c.o: $B/gen/proto/%.pb-c.c | toolchain
 	$(Q)$(COMPILE) $(STD) $(OPT) -g -fPIC $(SANFLAGS) -I$B/gen -c $< -o $@
 
 # The program $1 is main.c plus the rest of the folder $2; the rest is what its tests link.
@@ -256,7 +258,7 @@ export ARCHITECTURES
 dist: dist-images ## the archive of images, the Helm chart, quickstart.sh, and apictl as one file, in build/dist
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/apictl.sh $$arch $(DIST) || exit; done
 dist-images:
-	$(Q)deploy/local/preflight.sh packages && deploy/dist/tools.sh
+	$(Q)deploy/local/preflight.sh packages && deploy/dist/tools.sh && deploy/local/toolchain.sh
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/debian.sh $$arch && \
 		deploy/dist/compile.sh $$arch services gateway build/$$arch/release/bin/apictl || exit; done
 	$(Q)deploy/dist/images.sh $(DIST)

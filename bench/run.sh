@@ -27,6 +27,7 @@ checkout_build() (
 
 prepare() {
 	deploy/local/apt.sh
+	deploy/local/counterparts.sh test-libraries
 	checkout_build .
 	[[ -z $OLD ]] || checkout_build "$OLD"
 	bench/gateway/peers.sh --prepare
@@ -60,7 +61,7 @@ section_measure() {
 	routes) bench/gateway/routes.py build/release ${OLD:+--old "$OLD/build/release"} ;;
 	services) bench/gateway/services.py build/release ${OLD:+"$OLD/build/release"} ;;
 	growth) growth_measure ;;
-	idle) /usr/bin/python3 bench/gateway/idle.py "$OLD" ;;
+	idle) python3 bench/gateway/idle.py "$OLD" ;;
 	kaniko) cluster_start && bench/control-plane/kaniko.sh "docker://$(sed -n 's/^gateway=//p' build/release/images.env)" ${OLD:+"$OLD"} . ;;
 	builders) cluster_start && bench/control-plane/builders.sh ;;
 	compare) cluster_start && bench/control-plane/compare.sh ;;

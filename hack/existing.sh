@@ -30,7 +30,7 @@ missing_tools() {
 	for tool in helm skopeo jq curl; do command -v $tool >/dev/null || echo $tool; done | xargs
 }
 
-install_tools() { deploy/local/apt.sh --gateway skopeo jq python3 zstd && deploy/local/counterparts.sh helm; }
+install_tools() { deploy/local/apt.sh --gateway skopeo jq zstd && deploy/local/counterparts.sh helm; }
 
 # Only a build needs Debian. With packages, the user's own tools are enough.
 check_machine() {

@@ -32,6 +32,7 @@ SLOW_LOGS   := $B/go-vet.log $B/site.log
 lint: $(SLOW_LOGS)
 # The cache decides which linters run. Links are always checked, because one also breaks when its target is deleted.
 .PHONY: $(LINTER_LOGS) $(SLOW_LOGS) $B/links.log
+$(RULE_LOGS) $(SLOW_LOGS): | toolchain
 
 $B/headers.log:
 	@$(call linter,$(HEADERS)) $(CC) $(STD) $(WARN) $(WERROR) -I. $(call pc,libcrypto lua5.4)
@@ -46,7 +47,8 @@ $B/eslint.log: | build/tools/eslint
 	@$(call linter,$(call files,'*.js' '*.[cm]js'),hack/eslint.config.cjs) build/tools/eslint/node_modules/.bin/eslint --max-warnings 0 -c hack/eslint.config.cjs
 PRETTIER    := build/tools/eslint/node_modules/.bin/prettier --no-config --use-tabs --tab-width 4 --print-width 100 --single-quote
 PRETTIFIED  := $(call files,'*.js' '*.[cm]js' '*.css')
-RUFF_FORMAT := build/tools/linters/bin/ruff format --no-cache --line-length 120
+RUFF_TARGET := --target-version py$(subst .,,$(file <.python-version))
+RUFF_FORMAT := build/tools/linters/bin/ruff format --no-cache --line-length 120 $(RUFF_TARGET)
 $B/prettier.log: | build/tools/eslint
 	@$(call linter,$(PRETTIFIED)) $(PRETTIER) --check
 $B/ruff-format.log: | build/tools/linters
@@ -56,8 +58,9 @@ format: | build/tools/eslint build/tools/linters
 	$(Q)xargs -r clang-format -i <$(call listed,$(SOURCES),.c)
 	$(Q)xargs -r $(PRETTIER) --log-level warn --write <$(call listed,$(PRETTIFIED),.js)
 	$(Q)xargs -r $(RUFF_FORMAT) <$(call listed,$(ADDED_PY),.py)
+# UP031 would double the braces of every JSON text that is formatted with %.
 $B/ruff.log: | build/tools/linters
-	@$(call linter,$(ADDED_PY)) build/tools/linters/bin/ruff check --no-cache --select E9,F,B
+	@$(call linter,$(ADDED_PY)) build/tools/linters/bin/ruff check --no-cache --select E9,F,B,UP --ignore UP031 $(RUFF_TARGET)
 # Runs in parallel cannot share mypy's own cache.
 $B/mypy.log: | build/tools/linters
 	@$(call linter,$(filter-out tests/%,$(ADDED_PY)),$(call files,'*.py' '*mypy.ini' pyproject.toml setup.cfg ':!tests')) \

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Validates events against docs/events.schema.json. A member that the schema does not describe is an error here.
 
 event_schemas.py           CloudEvents on standard input, one per line

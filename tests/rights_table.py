@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Prints the table of docs/rights.md: what the manifests allow each service, and where."""
 
 from collections import defaultdict

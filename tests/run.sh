@@ -194,7 +194,7 @@ parts_run() {
 	packages_install || return
 	programs_begin
 	mapfile -t targets < <(parts_words build "${parts[@]}")
-	stage "build" make -j"$cores" all "${targets[@]}" || return
+	stage "build" make -j"$cores" all test-libraries "${targets[@]}" || return
 	for part in "${parts[@]}"; do idle_rows_begin "$part"; done
 	[[ ${FULL:-1} != 1 ]] || every_change_run
 	for current_part in "${parts[@]}"; do

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """site_search.py SITE: types questions into the search of the manual's site, in Chromium, from files and without a network."""
 
 import os

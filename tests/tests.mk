@@ -23,13 +23,16 @@ $B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/hac
 $B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/jsonwebtoken build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/eslint build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
+build/tools/moto build/tools/jsonwebtoken build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/eslint build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
+.PHONY: test-libraries
+test-libraries:
+	$(Q)deploy/local/counterparts.sh $@
+$(integration_sh) sign-in docs-search versions argocd e2e conformance access access-servers: | test-libraries
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/hack/test_rules.sh.log: | build/tools/eslint
 $B/tests/integration/portal/test_portal_mail.sh.log: | build/tools/smtp
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
-$B/tests/integration/cli/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
 $B/tests/integration/deploy/test_outages.sh.log: gateway $B/bin/toolkit | build/tools/promtool
@@ -49,7 +52,7 @@ portal-browser: $(portal_browser) ## the portal in Chromium: visitor, first call
 	$(Q)$(count) -v all=1
 $B/tests/integration/portal/customers.sh.log: | build/tools/keycloak build/tools/smtp
 $B/tests/integration/portal/decisions.sh.log: | build/tools/smtp
-$(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
+$(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | test-libraries build/tools/axe build/tools/markdown-it build/tools/generator
 	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) hack/check.sh $@ env APICTL=$B/bin/apictl $*
 
 .PHONY: docs-search
@@ -80,7 +83,7 @@ F       := $(BUILD)/fuzz
 .PHONY: fuzz fuzz-build $(FUZZ:%=fuzz-%)
 fuzz: $(FUZZ:%=fuzz-%) ## run fuzzers (T=name, default all) for TIME seconds each (CHANCE=n: the same again)
 fuzz-build:
-	$(Q)$(MAKE) --no-print-directory BUILD=$F CC=clang SAN=fuzzer-no-link,address,undefined WERROR= $(FUZZ:%=$F/fuzz_%)
+	$(Q)$(MAKE) --no-print-directory BUILD=$F CC=clang-22 SAN=fuzzer-no-link,address,undefined WERROR= $(FUZZ:%=$F/fuzz_%)
 $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 	@mkdir -p $F/corpus/$*
 	$(Q)$F/fuzz_$* -max_total_time=$(TIME) -seed=$(CHANCE) -timeout=20 -rss_limit_mb=2048 -print_final_stats=1 \

@@ -71,7 +71,7 @@ jobs:
     container: debian:12
     steps:
       - name: Install git and make
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make python3-venv
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make curl bzip2
       - uses: actions/checkout@v6
         with:
           persist-credentials: false

@@ -26,7 +26,7 @@ enum {
 static struct counter_memory *memory_new(struct arena *a, size_t entries)
 {
 	const int fd = memfd_create("counters", 0);
-	const char *name = getenv("GATEWAY_REPLICAS");
+	const char *name;
 	struct counter_memory *m;
 
 	if (ftruncate(fd, (off_t)counter_memory_bytes(entries)) != 0 ||
@@ -34,6 +34,7 @@ static struct counter_memory *memory_new(struct arena *a, size_t entries)
 		abort();
 	m = counter_memory_map(fd);
 	counter_memory_init(m, entries, (unsigned char[WINDOW_SECRET_BYTES]){ 0 });
+	name = getenv("GATEWAY_REPLICAS");
 	if (!name || !counter_memory_hold_log(m, name, 0, 0))
 		abort();
 	return m;

@@ -33,7 +33,7 @@ def login(role: str, i: int) -> dict[str, str]:
     }
 
 
-def start(i: int) -> "subprocess.Popen[bytes]":
+def start(i: int) -> subprocess.Popen[bytes]:
     """Real gateways have other processors than the bus. These yield to it, and skip parsing the system's certificates."""
     folder = TMP / f"pod-{i}"
     for role in ("gateway", "quotas"):

@@ -8,4 +8,4 @@
 story "the builders, and objects applied by hand"
 backend
 set_key builder kaniko # restores the key afterwards
-/usr/bin/python3 -u bench/control-plane/by_hand.py --backend "products.$NS" "$@"
+python3 -u bench/control-plane/by_hand.py --backend "products.$NS" "$@"

@@ -31,7 +31,7 @@ def status_of(address: str, path: str, connect_s: float) -> int:
         connection.sock.settimeout(10)
         connection.request("GET", path)
         return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return 0
     finally:
         connection.close()

@@ -90,7 +90,7 @@ class Client:
             response = self.connection.getresponse()
             response.read()
             return response.status
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             self.close()
             return 0
 

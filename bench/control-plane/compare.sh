@@ -44,7 +44,7 @@ envoy_gateway_remove() {
 # After a failure, the other measurements still run.
 measure() { # PRODUCT SIZE [OPTION...]
 	set_key builder kaniko # an earlier measurement may have chosen another
-	/usr/bin/python3 -u bench/control-plane/compare.py "$TMP" "$@" --namespace "$NS" --runs "$RUNS" --idle-seconds "$IDLE_SECONDS" && return
+	python3 -u bench/control-plane/compare.py "$TMP" "$@" --namespace "$NS" --runs "$RUNS" --idle-seconds "$IDLE_SECONDS" && return
 	failures=$((failures + 1))
 	picture || true
 }
@@ -88,7 +88,7 @@ k set resources deployment/products --requests=cpu=100m >/dev/null
 
 failures=0
 exec 3>&1
-afterwards "/usr/bin/python3 bench/control-plane/compare_tables.py $TMP/samples >&3"
+afterwards "python3 bench/control-plane/compare_tables.py $TMP/samples >&3"
 if is_selected envoy; then envoy_measure; fi
 # The operator's memory shrinks slowly after a burst, so the sizes only grow.
 if is_selected dedicated; then measure dedicated 1; fi

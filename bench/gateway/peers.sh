@@ -9,7 +9,7 @@ cd "$HERE/../.."
 W=build/bench/peers
 packages=haproxy,nginx,libnginx-mod-http-lua,lua-cjson,lua-luaossl,lua-resty-core,lua-resty-lrucache,apache2-bin,libapache2-mod-auth-openidc
 
-deploy/local/apt.sh --tests mmdebstrap debian-archive-keyring python3-venv wrk nghttp2-client libnghttp2-dev strace
+deploy/local/apt.sh --tests mmdebstrap debian-archive-keyring wrk nghttp2-client libnghttp2-dev strace
 deploy/dist/debian.sh amd64
 deploy/dist/compile.sh amd64 gateway >&2
 deploy/local/build.sh nats

@@ -17,11 +17,11 @@ from typing import Any
 TOOLKIT = "build/release/bin/toolkit"
 
 
-def applied(document: Path, overlay: Path) -> "subprocess.CompletedProcess[str]":
+def applied(document: Path, overlay: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([TOOLKIT, "overlay", document, overlay], capture_output=True, text=True, check=False)
 
 
-def removal(folder: Path, value: Any, targets: list[str]) -> "subprocess.CompletedProcess[str]":
+def removal(folder: Path, value: Any, targets: list[str]) -> subprocess.CompletedProcess[str]:
     actions = [{"target": target, "remove": True} for target in targets]
     (folder / "d.json").write_text(json.dumps({"openapi": "3.1.0", "v": value}))
     (folder / "o.json").write_text(json.dumps({"overlay": "1.1.0", "actions": actions}))

@@ -9,6 +9,6 @@ make -s gateway build/release/libgateway.a build/release/bin/toolkit
 [[ -d $peers/node_modules ]] || npm install --silent --prefix "$peers" ajv@8 ajv-formats@3
 [[ -d $peers/python ]] || pip install --quiet --target "$peers/python" 'jsonschema-rs>=0.66'
 read -ra libraries < <(pkg-config --libs libcrypto libcjson libpcre2-8 lua5.4 expat zlib)
-cc -std=c17 -D_GNU_SOURCE -O2 -g -I. bench/validation/engine.c build/release/libgateway.a -o "$peers/engine" "${libraries[@]}" -lm
+cc -std=c23 -D_GNU_SOURCE -O2 -g -I. bench/validation/engine.c build/release/libgateway.a -o "$peers/engine" "${libraries[@]}" -lm
 [[ ${1:-} != --prepare ]] || exit 0
 NODE_PATH=$peers/node_modules PYTHONPATH=$peers/python:bench/gateway python3 -B bench/validation/run.py build/release "$peers/engine" ${suite:+"$suite"}

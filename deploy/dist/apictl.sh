@@ -14,10 +14,11 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/dist/sbom.sh
 . deploy/dist/sbom.sh
 triplet=$(triplet_of "$arch")
+compiler=$(compiler_of "$arch")
 SYSROOT=$(readlink -e "build/$arch/debian") || { echo "apictl: run deploy/dist/debian.sh $arch first" >&2 && exit 1; }
 binaries=(libc6-dev libssl-dev zlib1g-dev libzstd-dev libyaml-dev liblua5.4-dev libpcre2-dev libprotobuf-c-dev libexpat1-dev)
 sources=(libcurl4-openssl-dev libcjson-dev libzip-dev libnats-dev)
-root=$CACHE/static-$arch-$({ cat deploy/dist/apictl.sh && echo "$SYSROOT"; } | sha256sum | cut -c1-16)
+root=$CACHE/static-$arch-$({ cat deploy/dist/apictl.sh && echo "$SYSROOT" && "$compiler-gcc" --version; } | sha256sum | cut -c1-16)
 
 download() {
 	APT_FOLDER=$PWD
@@ -31,10 +32,10 @@ download() {
 build_library() { # FOLDER OPTION...
 	local flags
 	flags="$(sysroot_flags "$SYSROOT" "$triplet") -ffile-prefix-map=$root=. -ffile-prefix-map=$SYSROOT=."
-	PKG_CONFIG_LIBDIR=$root cmake -S "$1" -B "$1/out" -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_C_COMPILER="$triplet-gcc" -DCMAKE_CXX_COMPILER="$triplet-g++" \
+	PKG_CONFIG_LIBDIR=$root cmake -S "$1" -B "$1/out" -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_C_COMPILER="$compiler-gcc" -DCMAKE_CXX_COMPILER="$compiler-g++" \
 		-DCMAKE_{C,CXX}_FLAGS="$flags" -DCMAKE_FIND_ROOT_PATH="$SYSROOT" -DCMAKE_LIBRARY_ARCHITECTURE="$triplet" \
 		-DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE,PACKAGE}=ONLY -DCMAKE_INSTALL_PREFIX="$root" -DCMAKE_INSTALL_LIBDIR=lib \
-		-DCMAKE_BUILD_TYPE=MinSizeRel -DBUILD_{SHARED_LIBS,TESTING}=OFF "${@:2}"
+		-DCMAKE_BUILD_TYPE=MinSizeRel -DCMAKE_POLICY_VERSION_MINIMUM=3.5 -DBUILD_{SHARED_LIBS,TESTING}=OFF "${@:2}"
 	cmake --build "$1/out" -j "$(nproc)" --target install
 }
 

@@ -6,14 +6,14 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/dist/lib.sh
 . deploy/dist/lib.sh
 triplet=$(triplet_of "$1")
+compiler=$(compiler_of "$1")
 sysroot=build/$1/debian
 [[ -f $sysroot/complete ]] || { echo "compile: $sysroot is missing: run deploy/dist/debian.sh $1" >&2 && exit 1; }
 
 export PKG_CONFIG_SYSROOT_DIR=$sysroot PKG_CONFIG_LIBDIR=$sysroot/usr/lib/$triplet/pkgconfig:$sysroot/usr/share/pkgconfig
 # Only the programs of this machine's architecture can be trained: see training/module.mk.
-native=$(dpkg --print-architecture)
-training=("TRAINING=build/$native/release/training" SYSROOT=)
-[[ $1 != "$native" ]] || training+=("SYSROOT=$sysroot")
+training=("TRAINING=build/$1/release/training" SYSROOT=)
+[[ $1 != "$(dpkg --print-architecture)" ]] || training+=("SYSROOT=$sysroot")
 unset MAKEFLAGS
 exec make --no-print-directory -j "$(nproc)" BUILD="build/$1" SAN= MODE= CFLAGS=-g0 NGINX_DEV="$sysroot/usr/share/nginx/src" "${training[@]}" \
-	CC="$triplet-gcc $(sysroot_flags "$sysroot" "$triplet") -ffile-prefix-map=$PWD=." "${@:2}"
+	CC="$compiler-gcc $(sysroot_flags "$sysroot" "$triplet") -ffile-prefix-map=$PWD=." "${@:2}"

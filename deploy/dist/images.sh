@@ -39,8 +39,9 @@ context_fill() {
 # context_create NAME ARCHITECTURE: writes the build context $work/NAME/ARCHITECTURE, and prints the image's components.
 # shellcheck disable=SC2034 # the recipes read these variables
 context_create() {
-	local B=build/$2/release SYSROOT=$REPO/build/$2/debian TOOLS_BIN=$REPO/build/$2/go TRIPLET context=$work/$1/$2
+	local B=build/$2/release SYSROOT=$REPO/build/$2/debian TOOLS_BIN=$REPO/build/$2/go TRIPLET STRIP context=$work/$1/$2
 	TRIPLET=$(triplet_of "$2")
+	STRIP=$(compiler_of "$2")-strip
 	mkdir -p "$context"
 	context_fill "$1" "$context"
 }

@@ -10,6 +10,12 @@ triplet_of() {
 	esac
 }
 
+# compiler_of ARCHITECTURE: installs the compilers for it, and prints the prefix of their names.
+compiler_of() {
+	local triplet
+	triplet=$(triplet_of "$1") && deploy/local/toolchain.sh "$1" >&2 && echo "$PWD/build/tools/gcc-$triplet/bin/$triplet"
+}
+
 # mirror_of LABEL: the address from which this machine gets that archive of Debian.
 mirror_of() {
 	# shellcheck disable=SC2016 # a field of apt
@@ -32,7 +38,7 @@ private_apt() {
 		-o APT::Architecture="$1" -o APT::Architectures="$1" -o Acquire::Languages=none -o APT::Sandbox::User="$(id -un)" "${@:2}"
 }
 
-# sysroot_flags FOLDER TRIPLET: for gcc. With --sysroot alone, Debian's cross compilers prefer their own C library.
+# sysroot_flags FOLDER TRIPLET: for gcc. With --sysroot alone, it does not search Debian's folders for the architecture.
 sysroot_flags() {
 	local libraries=$1/usr/lib/$2
 	echo "--sysroot=$1 -isystem $1/usr/include/$2 -isystem $1/usr/include -B$libraries -L$libraries -Wl,-rpath-link=$libraries"

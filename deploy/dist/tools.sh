@@ -1,12 +1,4 @@
 #!/usr/bin/env bash
-# tools.sh: installs the Debian packages that make dist needs, with a compiler for each of $ARCHITECTURES.
+# tools.sh: installs the Debian packages that make dist needs.
 set -euo pipefail
-here=$(dirname "$(readlink -f "$0")")
-# shellcheck source=deploy/dist/lib.sh
-. "$here/lib.sh"
-packages=(skopeo cmake g++ dpkg-dev debian-archive-keyring git jq python3 zstd)
-for arch in "${architectures[@]}"; do
-	triplet=$(triplet_of "$arch")
-	[[ $arch == "$(dpkg --print-architecture)" ]] || packages+=("g++-${triplet/_/-}")
-done
-"$here/../local/apt.sh" --gateway "${packages[@]}"
+"$(dirname "$(readlink -f "$0")")/../local/apt.sh" --gateway skopeo cmake dpkg-dev debian-archive-keyring git jq zstd

@@ -9,7 +9,7 @@
 #   rootfs_describe DIR         adds their records for scanners, and their licences
 #   rootfs_context NAME DIR     the build context of an image, by its recipe
 #
-# System files come from $SYSROOT, a Debian for $TRIPLET. Both default to this machine.
+# System files come from $SYSROOT, a Debian for $TRIPLET. $STRIP strips its programs. All default to this machine.
 rootfs_new() {
 	local root=$1
 	rm -rf "$root"
@@ -40,7 +40,7 @@ rootfs_program() {
 		file=${spec%%=*} path=/usr/bin/$(basename "$file")
 		[[ $spec != *=* ]] || path=${spec#*=}
 		install -D -m 755 "$file" "$root$path"
-		[[ -n ${KEEP_SYMBOLS:-} ]] || "${TRIPLET:+$TRIPLET-}strip" --strip-debug "$root$path"
+		[[ -n ${KEEP_SYMBOLS:-} ]] || "${STRIP:-strip}" --strip-debug "$root$path"
 		rootfs_libraries "$root" "$file"
 	done
 }

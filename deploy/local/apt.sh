@@ -8,19 +8,19 @@
 set -euo pipefail
 
 gateway=(
-	make gcc libc6-dev pkg-config ca-certificates curl
+	make binutils libc6-dev pkg-config ca-certificates curl bzip2
 	nginx libpcre2-dev zlib1g-dev libssl-dev libcjson-dev libyaml-dev libprotobuf-c-dev protobuf-c-compiler
 	liblua5.4-dev libexpat1-dev
 )
 operator=(
 	ccache libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev nginx-dev
-	iproute2 util-linux procps openssl jq zstd python3 python3-yaml git
+	iproute2 util-linux procps openssl jq zstd git
 )
-cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static python3-pip)
-tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema python3-jwt)
+cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static)
+tests=(mold libcmocka-dev lua5.4)
 development=(
-	clang clang-format clang-tidy llvm libclang-rt-dev shellcheck
-	libcjose-dev libjansson-dev valgrind time wrk nghttp2-client libnghttp2-dev python3-venv
+	clang-22 clang-tidy-22 llvm-22 libclang-rt-22-dev clang-format shellcheck
+	libcjose-dev libjansson-dev valgrind time wrk nghttp2-client libnghttp2-dev
 )
 # Docker's own package has both programs, and conflicts with Debian's.
 for program in containerd runc; do command -v "$program" >/dev/null || cluster+=("$program"); done

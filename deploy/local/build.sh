@@ -18,6 +18,7 @@ for group in "${groups[@]}"; do
 	}
 done
 
+"$here/toolchain.sh"
 "$here/go.sh"
 
 is_packaged() { [[ $1 == etcd ]] || grep -q "^$1 " "$here/tools/conda-forge.txt"; }

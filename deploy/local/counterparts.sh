@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # counterparts.sh [NAME...]: installs programs of others that tests and images use, once per machine and version.
+#   test-libraries  a Python with tests/requirements.txt, which env.sh adds to PATH: from PyPI
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   smtp      aiosmtpd, a mail server for the portal's tests: from PyPI
@@ -20,9 +21,8 @@
 #   clients   the NATS clients of examples/events: from PyPI and npm
 #   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
 #   mux       a backend on Go's own router: from tests/conformance/frameworks
-#   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
-#   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
+#   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI and npm
 #   llm       llama.cpp, a small model, and the SDKs of OpenAI and Anthropic: from conda-forge, Hugging Face and PyPI
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   web-applications  Django, gunicorn, FastAPI, Jupyter and Spring Boot: from PyPI and Maven
@@ -37,7 +37,7 @@
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
-#   socket-io  the server and client of Socket.IO, and a Node.js that can be copied into an image: from npm and conda-forge
+#   socket-io  the server and client of Socket.IO: from npm
 #   web-app   Vite, Vue, lodash, Express and ws, for the application of tests/e2e/gateway/shop: from npm
 #   prometheus  from conda-forge, because Debian's cannot discover pods
 #   promtool  tests alert rules: from Debian's package, unpacked so that no service starts
@@ -46,38 +46,37 @@ set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 # shellcheck source=env.sh
 . "$here/env.sh"
+# shellcheck source=lib/conda.sh
+. "$here/lib/conda.sh"
 
 KEYCLOAK=org.keycloak:keycloak-quarkus-dist:26.7.3:zip
 KEYCLOAK_SHA256=27a6535553c3cdcd083872ba40629efafb3475e3b758e0c6f691395561dd0f1f
 KEYCLOAK_BUILD=(--db=dev-mem) # in memory: an instance leaves nothing behind
 MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
-MOTO=(moto==5.2.5 flask==3.1.3 flask-cors==6.0.5)
+MOTO=(moto==5.2.7 flask==3.1.3 flask-cors==6.1.0)
 SMTP=aiosmtpd==1.4.6
-AXE=4.14.1
-AXE_SHA256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
-MARKDOWN_IT=15.0.3
-MARKDOWN_IT_SHA256=98a7453983ab0e268c17dbd5260bf7190ba46b4cca912327fc1c1a2578e4b56d
+AXE=4.14.2
+AXE_SHA256=e371a5d1ea99627ab4c1a55c4bcea983e309887f5e86d91472c28a56c84f4d5c
+MARKDOWN_IT=15.3.0
+MARKDOWN_IT_SHA256=f3991d2a0d1032410565d3340fbce5ea4529490f230a94dc5554ec9e6faa2710
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
-LINTERS=(ruff==0.17.5 mypy==2.4.1)
-ESLINT=(eslint@9.39.5 @eslint/js@9.39.5 globals@17.15.1 prettier@3.10.3) # the last major version of ESLint for the Node.js of Debian 12
+LINTERS=(ruff==0.17.9 mypy==2.5.0)
+ESLINT=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0 prettier@3.10.3)
 JSONWEBTOKEN=jsonwebtoken@9.0.3
-MKDOCS=(mkdocs==1.6.1 markdown==3.11.3)
-VALIDATOR=jsonschema==4.26.0
+MKDOCS=(mkdocs==1.6.1 markdown==3.11.5)
+TEST_LIBRARIES=$REPO/tests/requirements.txt
 SCHEMATHESIS=schemathesis==4.32.5
 MCP_PYTHON=mcp==2.4.1
 MCP_NODE=(@modelcontextprotocol/client@2.6.0 @modelcontextprotocol/conformance@0.2.0-alpha.12)
-MCP_NODEJS=nodejs=22.22.3
 LLAMA_CPP='llama.cpp=9222=cpu*'
-LLM_PYTHON=(openai==3.77.0 anthropic==2.25.0 gguf==0.19.0 huggingface_hub==2.9.0)
+LLM_PYTHON=(openai==3.80.0 anthropic==2.25.0 gguf==0.19.0 huggingface_hub==2.10.0)
 LLM_MODEL=HuggingFaceTB/SmolLM2-135M-Instruct
 LLM_CONVERTER=$REPO/tests/conformance/sdk/to_gguf.py
-MICROMAMBA=micromamba-2.9.0-0
-MICROMAMBA_SHA256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd
 GITEA=gitea-1.25.5-h6950dcc_0
 GITEA_SHA256=cc3c56f4561c7ca362adb860708c3b686ff3ecaa31d70242cd59a77dd6c820ec
 GITEA_SDK=code.gitea.io/sdk/gitea@v0.22.1
 GITEA_CLIENT=$REPO/tests/conformance/sdk/gitea.go
-PREFECT=prefect==3.9.8
+PREFECT=prefect==3.10.0
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 HELM3=kubernetes-helm-3.19.0-h519d9b9_0
@@ -123,7 +122,7 @@ PROMETHEUS=prometheus-2.34.0-ha8f183a_0
 PROMETHEUS_SHA256=8fa3d0b91d722c2e98ce9f74f497f9e5a7134f60cd9454766a84bd887b948954
 STREAMS=(grpcio==1.86.1 websockets==17.4)
 SOCKET_IO=(socket.io@4.8.4 socket.io-client@4.8.4)
-WEB_APP=(vite@5.4.21 vue@3.5.49 vue-router@4.6.5 lodash-es@4.18.1 express@5.3.0 ws@8.23.4)
+WEB_APP=(vite@8.4.6 vue@3.5.49 vue-router@5.7.7 lodash-es@4.18.1 express@5.3.0 ws@8.23.4)
 GATEWAY_API=sigs.k8s.io/gateway-api@v1.5.1
 GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
 
@@ -151,7 +150,6 @@ install_keycloak() { # FOLDER
 install_unpatched-kaniko() { UNPATCHED=1 "$(shipped_module_of kaniko)/compile.sh" "$1"; }
 
 install_from_pypi() { # FOLDER PACKAGE...
-	python3 -c 'import ensurepip' 2>/dev/null || "$here/apt.sh" --gateway python3-venv
 	echo "counterparts: fetching from PyPI: ${*:2}"
 	python3 -m venv "$1"
 	"$1/bin/pip" install -q --disable-pip-version-check "${@:2}"
@@ -160,7 +158,6 @@ install_smtp() { install_from_pypi "$1" "$SMTP"; }
 install_moto() { install_from_pypi "$1" "${MOTO[@]}"; }
 install_from_npm() { # FOLDER PACKAGE SHA256 FILE...: only these files of the package, without their folders
 	local archive files=("${@:4}")
-	program npm npm
 	mkdir -p "$1"
 	archive=$1/$(npm pack --silent --pack-destination "$1" "$2")
 	sha256sum -c --quiet <<<"$3  $archive"
@@ -174,10 +171,10 @@ install_markdown-it() {
 }
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
-install_eslint() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${ESLINT[@]}"; }
-install_jsonwebtoken() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "$JSONWEBTOKEN"; }
+install_eslint() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${ESLINT[@]}"; }
+install_jsonwebtoken() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "$JSONWEBTOKEN"; }
 install_mkdocs() { install_from_pypi "$1" "${MKDOCS[@]}"; }
-install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
+install_test-libraries() { install_from_pypi "$1" -r "$TEST_LIBRARIES"; }
 install_schemathesis() { install_from_pypi "$1" "$SCHEMATHESIS"; }
 install_from_conda() { # FOLDER PACKAGE SHA256
 	curl -fsS --retry 2 --connect-timeout 10 -o "$1.conda" "$CONDA_FORGE/$2.conda"
@@ -217,13 +214,11 @@ install_cosign() { install_from_conda "$1" "$COSIGN" "$COSIGN_SHA256"; }
 install_syft() { install_from_conda "$1" "$SYFT" "$SYFT_SHA256"; }
 install_actionlint() { install_from_conda "$1" "$ACTIONLINT" "$ACTIONLINT_SHA256"; }
 install_clients() { # FOLDER
-	program npm npm
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
 	cp "${CLIENTS[1]}" "$1"
 	npm install --silent --no-audit --ignore-scripts --prefix "$1"
 }
 install_frameworks() { # FOLDER
-	program npm npm
 	install_from_pypi "$1" -r "${FRAMEWORKS[0]}"
 	cp "${FRAMEWORKS[@]:1}" "$1"
 	npm install --silent --no-audit --ignore-scripts --prefix "$1"
@@ -233,32 +228,17 @@ install_mux() { # FOLDER
 	"$here/go.sh"
 	GOWORK=off CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -o "$1/mux" "$MUX"
 }
-install_with_micromamba() { # FOLDER PACKAGE
-	curl -fsS --retry 2 --connect-timeout 10 -o "$1.tar.bz2" "$CONDA_FORGE/$MICROMAMBA.tar.bz2"
-	sha256sum -c --quiet <<<"$MICROMAMBA_SHA256  $1.tar.bz2"
-	python3 -m tarfile -e "$1.tar.bz2" "$1.mamba"
-	"$1.mamba/bin/micromamba" create -qy -r "$1.mamba" -p "$1" --override-channels -c "${CONDA_FORGE%/*}" "$2"
-	rm -rf "$1.tar.bz2" "$1.mamba"
-}
 install_llm() { # FOLDER
 	install_from_pypi "$1" --no-compile "${LLM_PYTHON[@]}"
-	install_with_micromamba "$1/llama" "$LLAMA_CPP"
+	conda_install "$1/llama" "$LLAMA_CPP"
 	"$1/bin/python" "$LLM_CONVERTER" "$LLM_MODEL" "$1/model.gguf"
 }
 install_mcp() { # FOLDER
-	program npm npm
 	install_from_pypi "$1" "$MCP_PYTHON"
-	# The conformance package needs a newer Node.js than Debian's, and that has dependencies.
-	install_with_micromamba "$1/node" "$MCP_NODEJS"
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
 }
-install_socket-io() { # FOLDER
-	program npm npm
-	mkdir -p "$1"
-	install_with_micromamba "$1/node" "$MCP_NODEJS"
-	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"
-}
-install_web-app() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${WEB_APP[@]}"; }
+install_socket-io() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"; }
+install_web-app() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${WEB_APP[@]}"; }
 install_web-applications() { # FOLDER
 	program mvn maven
 	program javac default-jdk-headless
@@ -317,7 +297,7 @@ install_argocd() { # FOLDER
 	local module
 	install_from_conda "$1" "$ARGOCD" "$ARGOCD_SHA256"
 	install_from_conda "$1" "$KUSTOMIZE" "$KUSTOMIZE_SHA256"
-	install_with_micromamba "$1/redis" "$REDIS"
+	conda_install "$1/redis" "$REDIS"
 	module=$(module_fetch "$ARGOCD_MODULE" "$ARGOCD_MODULE_SUM")
 	install -D -m 644 -t "$1/manifests" "$module"/manifests/{crds/{application,appproject}-crd,base/config/argocd-{cm,secret}}.yaml
 }
@@ -347,6 +327,7 @@ install_pebble() { # FOLDER
 }
 
 mkdir -p "$TOOLS_BIN" "$CACHE"
+"$here/toolchain.sh"
 
 names=("$@")
 ((${#names[@]})) || names=(keycloak moto)
@@ -365,7 +346,7 @@ for name in "${names[@]}"; do
 	eslint) key=$(key_of "${ESLINT[@]}") ;;
 	jsonwebtoken) key=$(key_of "$JSONWEBTOKEN") ;;
 	mkdocs) key=$(key_of "${MKDOCS[@]}" "$(python3 -V)") ;;
-	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
+	test-libraries) key=$(key_of "$(cat "$TEST_LIBRARIES")" "$(python3 -V)") ;;
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	helm3) key=$(key_of "$HELM3_SHA256") ;;
@@ -374,7 +355,7 @@ for name in "${names[@]}"; do
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
-	socket-io) key=$(key_of "$MCP_NODEJS" "${SOCKET_IO[@]}") ;;
+	socket-io) key=$(key_of "${SOCKET_IO[@]}") ;;
 	web-app) key=$(key_of "${WEB_APP[@]}") ;;
 	prometheus) key=$(key_of "$PROMETHEUS_SHA256") ;;
 	promtool | pebble) key=$(key_of "$(cat /etc/debian_version)") ;;
@@ -383,7 +364,7 @@ for name in "${names[@]}"; do
 	actionlint) key=$(key_of "$ACTIONLINT_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
-	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
+	mcp) key=$(key_of "$MCP_PYTHON" "${MCP_NODE[@]}" "$(python3 -V)") ;;
 	llm) key=$(key_of "$LLAMA_CPP" "$LLM_MODEL" "${LLM_PYTHON[@]}" "$(cat "$LLM_CONVERTER")" "$(python3 -V)") ;;
 	mux) key=$(key_of "$(cat "$MUX")") ;;
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;

@@ -19,7 +19,9 @@ TOOLS_BIN=$REPO/build/tools/bin # links to the built programs
 GO_RELEASE=go1.27.5             # that go.sh installs if the machine needs it
 GO_ROOT=$CACHE/$GO_RELEASE
 CONDA_FORGE=${CONDA_FORGE:-https://conda.anaconda.org/conda-forge/linux-64} # or a mirror
-PATH=$GO_ROOT/bin:$PATH
+# The Python of the tests comes first, and then what toolchain.sh and go.sh install if the machine lacks it.
+TOOLCHAIN_PATH=$(printf '%s/bin:' "$REPO"/build/tools/{test-libraries,python,node,"gcc-$HOSTTYPE-linux-gnu/host"} "$GO_ROOT")
+[[ $PATH == *"$TOOLCHAIN_PATH"* ]] || PATH=$TOOLCHAIN_PATH$PATH
 LOGS=$STATE/logs
 PKI=$STATE/pki
 ADMIN_CONF=$STATE/admin.conf

@@ -13,7 +13,7 @@ all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # the 
 ingredients() {
 	cat "$LOCAL/images/$1"/*
 	case $1 in
-	pause) dpkg-query -W gcc libc6-dev ;;
+	pause) gcc --version && dpkg-query -W libc6-dev ;;
 	toolbox) dpkg-query -W curl busybox-static ca-certificates ;;
 	envoy) dpkg-query -W libc6 ;;
 	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;

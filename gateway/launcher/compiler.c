@@ -117,7 +117,10 @@ pid_t compiler_start(const struct settings *s, const struct compiler_job *job)
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 	(void)alarm(job->max_seconds); /* the timer survives exec */
-	(void)dup2(creat(job_path(a, job, MESSAGES_FILE), 0600), STDERR_FILENO);
+	const int messages = creat(job_path(a, job, MESSAGES_FILE), 0600);
+
+	if (messages >= 0)
+		(void)dup2(messages, STDERR_FILENO);
 	toolkit_exec(s, job, &err);
 	(void)fprintf(stderr, "%s\n", err.msg);
 	_exit(err.code == ERR_CONFLICT ? EX_CONFIG : EXIT_FAILURE);

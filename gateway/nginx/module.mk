@@ -14,7 +14,7 @@ launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c) gateway/shared/memor
 
 gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-copy $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
 
-$(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_flags
+$(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_flags | toolchain
 	@echo "  NGINX configure"
 	$(Q)rm -rf $(NGINX_TREE) && mkdir -p $(@D) && cp -r $(NGINX_DEV)/. $(NGINX_TREE)
 	$(Q)module=$(CURDIR)/gateway/nginx && cd $(NGINX_TREE) && . ./conf_flags && \
@@ -32,7 +32,7 @@ $B/obj/gateway/nginx/%.o: gateway/nginx/%.c | $(NGINX_TREE)/objs/ngx_auto_config
 
 $B/gateway/modules.o: $(NGINX_TREE)/objs/ngx_http_apim_module_modules.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(STD) $(OPT) -g -fPIC $(SANFLAGS) $(NGINX_INC) -c $< -o $@
+	$(Q)$(CC) $(STD) $(OPT) -g -fPIC $(SANFLAGS) $(CFLAGS) $(NGINX_INC) -c $< -o $@
 
 # Only what nginx looks for is visible: our names must not meet those of the program or of other libraries.
 module_needs := $B/gateway/modules.o $B/libgateway.a gateway/nginx/module.map
@@ -50,8 +50,7 @@ include deploy/dist/training/module.mk
 endif
 
 PKG_gateway/launcher := $(call pc,libcrypto)
-$B/obj/gateway/launcher/template.o: gateway/launcher/nginx.conf.in
-# ccache does not see the file that the assembler includes, and would return an older template.
+# ccache does not see an embedded file, and would return an older template.
 $B/obj/gateway/launcher/template.o: private CCACHE :=
 $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@mkdir -p $(@D)

@@ -317,8 +317,8 @@ static char *container_read(struct parser *p, char *at, int depth)
 	struct value *parts = p->open;
 	const char *duplicate;
 
-	_Static_assert(VALUE_MAX_DEPTH == 48, "the message names the limit");
-	_Static_assert(VALUE_MAX_COUNT == 1000000, "the message names the limit");
+	static_assert(VALUE_MAX_DEPTH == 48, "the message names the limit");
+	static_assert(VALUE_MAX_COUNT == 1000000, "the message names the limit");
 	at = space_skip(at + 1);
 	if (*at != last && depth == VALUE_MAX_DEPTH)
 		return limit_fail(p, at, "is nested deeper than 48 levels");
@@ -362,6 +362,7 @@ static char *value_read(struct parser *p, char *at, int depth)
 
 static bool error_describe(const struct parser *p, const char *text, size_t n, struct err *err)
 {
+	// NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): every failure sets error_at
 	const size_t offset = (size_t)(p->error_at - text);
 
 	if (p->breaks_limit)

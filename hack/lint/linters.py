@@ -53,7 +53,7 @@ def clang_tidy(request: Request) -> Iterator[Check]:
         # Elsewhere, each function gets the budget of the shallow mode, because the default takes three times as long.
         budget = shlex.split("-Xclang -analyzer-config -Xclang max-nodes=75000")
         yield Check(
-            file.removesuffix(".c"), ["clang-tidy", *options, file, "--", *budget, *flags], [".clang-tidy", *read]
+            file.removesuffix(".c"), ["clang-tidy-22", *options, file, "--", *budget, *flags], [".clang-tidy", *read]
         )
 
 

@@ -145,7 +145,7 @@ static void root_free(struct scheduler *s, struct root *x)
 		HASH_DEL(s->tenants, x->tenant);
 		free(x->tenant);
 	}
-	HASH_DEL(s->roots, x);
+	HASH_DEL(s->roots, x); // NOLINT(clang-analyzer-core.NullDereference): x is in the table
 	free(x);
 }
 

@@ -81,7 +81,7 @@ class Entry:
     is_running: bool = False
     is_removed: bool = False  # from its API's documents
     names: set = field(default_factory=set)  # the titles and versions that it has had
-    imported: "Entry" = None  # the import that has joined this document
+    imported: Entry = None  # the import that has joined this document
     has_id_of_import: bool = False
     is_waiting: bool = False  # this import may still join by itself
     is_edited: bool = False  # a publisher has stored a project for this document

@@ -16,4 +16,4 @@ if [[ -n ${RESULT_SCOPE:-} ]]; then
 		if result_replay "$stored"; then options+=(--ignore="$file"); else RESULT_PATHS+="$file $stored"$'\n'; fi
 	done
 fi
-PYTHONDONTWRITEBYTECODE='' PYTHONPYCACHEPREFIX=$PWD/build/pycache exec /usr/bin/python3 -m pytest tests/conformance "${options[@]}" "${@:3}"
+PYTHONDONTWRITEBYTECODE='' PYTHONPYCACHEPREFIX=$PWD/build/pycache exec python3 -m pytest tests/conformance "${options[@]}" "${@:3}"

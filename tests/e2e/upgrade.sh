@@ -15,11 +15,12 @@ release_build() {
 	local formats=(tests/released/*/) flags=()
 	# Most users upgrade from the previous release, so only that one is worth the time of optimising.
 	[[ $(printf '%s\n' "${formats[@]}" | sort -V | tail -n 1) == *-${release:0:7}/ ]] || flags=('CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE')
-	# The first release does not know these folders of nginx 1.26.
-	[[ $release != 687bd54 ]] || flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3)
+	# The first release does not know these folders of nginx 1.26, and its C++ needs Debian's own compiler and libstdc++.
+	[[ $release != 687bd54 ]] || flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3
+		"PATH=/usr/bin:$PATH" LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu)
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
 	in_release "${flags[@]}" make --no-print-directory -j2 all &&
-		in_release deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
+		in_release "${flags[@]}" deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
 		sed '/^nats=/d; /^kaniko=/d' "$old/build/release/images.env" >"$TMP/images.env" &&
 		grep -E '^(nats|kaniko)=' "$B/images.env" >>"$TMP/images.env"
 }

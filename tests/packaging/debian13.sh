@@ -26,7 +26,8 @@ if [[ ! -f $root/complete ]]; then
 	touch "$root/complete"
 fi
 cp /etc/resolv.conf /etc/hosts "$root/etc"
-mkdir -p "$root/src"
+mkdir -p "$root/src" "$root/usr/local/share"
+cp -r /usr/local/share/ca-certificates "$root/usr/local/share" # the downloads need the same CAs as on this machine
 find "$root/src" -mindepth 1 -maxdepth 1 ! -name build -exec rm -r {} +
 git ls-files -zco --exclude-standard | tar --null --ignore-failed-read -T - -c | tar -C "$root/src" -x
 

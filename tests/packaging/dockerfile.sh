@@ -50,7 +50,7 @@ check "a file name is not taken for a certificate" is_refused EXTRA_CA_CERTS=ca.
 rm -rf "$out"/{apim-*,apictl-linux-*,quickstart.sh}
 mkdir -p "$out"
 check "podman builds the packages" build_confined --output "$out" \
-	--build-arg={DEBIAN_MIRROR,DEBIAN_SECURITY_MIRROR,EXTRA_CA_CERTS,GOPROXY,GOSUMDB,NPM_CONFIG_REGISTRY} .
+	--build-arg={DEBIAN_MIRROR,DEBIAN_SECURITY_MIRROR,EXTRA_CA_CERTS,CONDA_FORGE,GOPROXY,GOSUMDB,NPM_CONFIG_REGISTRY} .
 check "apictl runs on this machine" apictl_runs
 check "the chart names the images that were built" chart_has_digests
 check "contents.txt lists exactly the blobs of the layout" blobs_are_listed

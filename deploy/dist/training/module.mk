@@ -1,18 +1,17 @@
 # The module of a release, with link-time and profile-guided optimisation (ADR 95). deploy/dist/compile.sh sets:
 #
 #   TRAINING  the folder of the instrumented module and its profile
-#   SYSROOT   Debian's files, if their programs run on this machine; otherwise, an existing profile is used where it fits
+#   SYSROOT   Debian's files, if their programs run on this machine; otherwise, the module gets no profile
 #
 # Everything that a call executes is compiled for this purpose. The rest of the module comes from the library.
 hot_src    := $(call src,gateway/nginx gateway/shared gateway/core gateway/hook gateway/schema lib/base lib/json)
 # A profile changes what gcc inlines, which causes false warnings of null pointers.
 hot_cflags  = $(ALL_CFLAGS) -Wno-null-dereference -fno-semantic-interposition -fno-plt \
 	$(if $(filter gateway/nginx/%,$<),-Wno-pedantic -Wno-undef $(NGINX_INC),$(call pkg_of,$<))
-profile    := $(if $(SYSROOT),$(TRAINING)/complete,$(wildcard $(TRAINING)/complete))
-# A function that the training has not run, or that differs on another architecture, is optimised as without a profile.
+profile    := $(if $(SYSROOT),$(TRAINING)/complete)
+# A function that the training has not run is optimised as without a profile.
 # gcc finds the profile by the name of the auxiliary outputs, so that name must be the instrumented object's.
-use_profile = -fprofile-use -dumpdir $(TRAINING)/$(*D)/ -dumpbase $(*F) -fprofile-partial-training \
-	$(if $(SYSROOT),,-Wno-error -Wno-coverage-mismatch -Wno-missing-profile)
+use_profile = -fprofile-use -dumpdir $(TRAINING)/$(*D)/ -dumpbase $(*F) -fprofile-partial-training
 hot_needs  := $B/gen/proto/bus.pb-c.h $(NGINX_TREE)/objs/ngx_auto_config.h
 
 $B/optimised/%.o: %.c $(profile) | $(hot_needs)

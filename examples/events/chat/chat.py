@@ -32,7 +32,7 @@ async def main() -> None:
     while True:
         try:
             [message] = await events.fetch(1, timeout=10)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             continue
         data = json.loads(message.data)
         post(f"The image of {data['object']['name']} is ready: {data['reference']}")

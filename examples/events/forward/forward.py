@@ -42,7 +42,7 @@ async def main() -> None:
     while True:
         try:
             [message] = await events.fetch(1, timeout=10)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             await events.consumer_info()  # ends the program if the consumer is gone; its restart creates one
             continue
         await forward(message, company.jetstream())

@@ -275,8 +275,9 @@ static void lines_join(struct arena *a, struct occurrence *o)
 	struct str s;
 
 	str_init(&s, a, MAX_JOINED);
-	for (const struct occurrence *line = o; line; line = line->next) {
-		str_add(&s, line == o ? "" : ",");
+	str_addn(&s, o->value.at, o->value.n);
+	for (const struct occurrence *line = o->next; line; line = line->next) {
+		str_add(&s, ",");
 		str_addn(&s, line->value.at, line->value.n);
 	}
 	*o = (struct occurrence){ o->keys, { s.ptr, s.len }, NULL };

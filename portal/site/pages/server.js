@@ -25,7 +25,7 @@ export async function exchange(method, path, body, { signal, etag, parse = JSON.
 			: new Refusal(0, 'The portal cannot be reached. Check your connection and try again.');
 	});
 	const text = await response.text();
-	let value = null;
+	let value;
 	try {
 		value = text ? parse(text) : null;
 	} catch {

@@ -5,7 +5,7 @@ import re
 import signal
 import socket
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -22,7 +22,7 @@ def refused(gateway, token):
 
 def wait_for_refusal(gateway, token):
     """Returns for how long it was still let in, by the gateway's own clock: the client may be slow."""
-    since = datetime.now(timezone.utc)
+    since = datetime.now(UTC)
     gateway.wait_in_each_worker("the refusal", lambda: refused(gateway, token))
     let_in = wait("the log", lambda: [line["time"] for line in gateway.log() if line["status"] == 200])
     return datetime.fromisoformat(max(let_in)) - since

@@ -135,7 +135,7 @@ def mcp_official_conformance_package_passes_each_check_about_tools(world, _):
     for scenario, unmet in SCENARIOS.items():
         done = subprocess.run(
             [
-                TOOLS / "node/bin/node",
+                "node",
                 TOOLS / "node_modules/.bin/conformance",
                 "server",
                 "--scenario",

@@ -4,4 +4,4 @@ set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 tools=$here/../../../build/tools/mcp
 [[ $1 == typescript ]] || exec "$tools/bin/python" "$here/client.py" "${@:2}"
-NODE_PATH=$tools/node_modules exec "$tools/node/bin/node" "$here/client.cjs" "${@:2}"
+NODE_PATH=$tools/node_modules exec node "$here/client.cjs" "${@:2}"

@@ -100,7 +100,7 @@ class Clients:
         while refused < self.refusals and self.passed < self.most and not self.stopping:
             try:
                 status = ask(gateway, self.path, connection=c, **self.headers)[0]
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 c.close()
                 with self.lock:
                     self.failures.append(gateway)

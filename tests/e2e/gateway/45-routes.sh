@@ -6,7 +6,7 @@
 only_locally "its backends run on the cluster's machine"
 # shellcheck source=tests/e2e/portal/rest.sh
 . "$E2E/portal/rest.sh"
-visit() { timeout 600 /usr/bin/python3 "$TMP/shop/visit.py" "$@"; }
+visit() { timeout 600 python3 "$TMP/shop/visit.py" "$@"; }
 story "routes serve a single-page application, and change without a new pod"
 key="key-of-the-shop-0123456789abcdef"
 cp -r "$E2E/gateway/shop" "$TMP/shop"

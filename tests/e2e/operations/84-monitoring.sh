@@ -5,7 +5,7 @@
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 only_locally "Prometheus runs on this machine"
 story "dashboards and alerts have data"
-monitoring() { /usr/bin/python3 "$E2E/monitoring.py" "$@"; }
+monitoring() { python3 "$E2E/monitoring.py" "$@"; }
 monitoring config "$KUBECONFIG" >"$TMP/prometheus.yaml"
 port=$(free_port)
 url=http://127.0.0.1:$port

@@ -5,7 +5,7 @@
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "an API found, a key and an answer, on one page"
 only_locally "the portal's node port"
-command -v chromedriver >/dev/null || { echo "skip - $STORY: it needs deploy/local/apt.sh chromium-driver python3-selenium" && exit 0; }
+command -v chromedriver >/dev/null || { echo "skip - $STORY: it needs deploy/local/apt.sh chromium-driver" && exit 0; }
 
 # No other API of the cluster has this title.
 TITLE=Fruit-${NS##*-}
@@ -20,7 +20,7 @@ PASSWORD=$(kubectl get secret wso2apim-admin -n wso2 -o jsonpath='{.data.passwor
 NODE=$(kubectl get nodes -o jsonpath='{.items[0].status.addresses[?(@.type=="InternalIP")].address}')
 export TITLE PASSWORD NODE TMP PORTAL=https://wso2apim:32001 SHOTS=$TMP
 quietly_within 60 "the gateway can be reached" request 401 fruit /store/v1.0.0/products
-now "the developer gets the products, and sees the call in the application's usage" timeout 300 /usr/bin/python3 tests/integration/portal/devportal.py sample
+now "the developer gets the products, and sees the call in the application's usage" timeout 300 python3 tests/integration/portal/devportal.py sample
 
 template=$(template_of fruit)
 k patch api fruit --type=merge -p '{"spec": {"portal": {"state": "DEPRECATED", "sunset": "2099-01-01"}}}' >/dev/null

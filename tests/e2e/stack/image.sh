@@ -18,7 +18,9 @@ install -D "$python" "$root/usr/bin/python3"
 tar -C "$(folder stdlib)" --exclude=./{test,site-packages,idlelib,ensurepip,'config-*'} --exclude='*.opt-?.pyc' -c . | tar -C "$library" -x
 tar -C "$(folder purelib)" --exclude=./{pip,setuptools} -c . | tar -C "$root/app" -x
 cp tests/e2e/stack/releases.py "$root/app"
-find "$root" -name '*.so' -type f -exec ldd "$python" {} + | awk '$3 ~ /^\// { print $3 }' | sort -u | xargs install -t "$root/usr/lib"
+# A module may find its libraries by a relative path, so ldd reads the originals.
+find "$(folder stdlib)/lib-dynload" "$(folder purelib)" -name '*.so' -type f -exec ldd "$(readlink -f "$python")" {} + |
+	awk '$3 ~ /^\// && !seen[$1]++ { print $3 }' | xargs install -t "$root/usr/lib"
 loader=$(ldd "$python" | awk '$1 ~ /^\// { print $1 }')
 install -D "$loader" "$root$loader"
 chmod -R a+rX "$root"

@@ -10,13 +10,13 @@ echo "ok - each alert fires for its fault, and none for a healthy installation"
 
 # A real gateway's counts, repeated each minute.
 apictl=${APICTL:-build/release/bin/apictl}
-/usr/bin/python3 -B tests/integration/support/grpc_calls.py "${apictl%/bin/*}" metrics |
+python3 -B tests/integration/support/grpc_calls.py "${apictl%/bin/*}" metrics |
 	jq -Rn --arg rules "$PWD/deploy/monitoring/rules.yaml" '{rule_files: [$rules], tests: [{interval: "1m",
 		input_series: [inputs | capture("^(?<series>gateway_requests_total.*) (?<n>[0-9]+)$") | {series, values: "0+\(.n)x30"}],
 		promql_expr_test: [{expr: "ALERTS{alertname=`ApiErrors`}", eval_time: "25m",
 			exp_samples: [{labels: "ALERTS{alertname=`ApiErrors`, alertstate=`firing`, severity=`critical`}", value: 1}]}]}]}' |
 	"$promtool" test rules /dev/stdin
 echo "ok - gRPC calls that fail in their trailers fire ApiErrors"
-/usr/bin/python3 tests/e2e/monitoring.py queries | jq -Rn '{groups: [{name: "all", rules: [inputs | {record: "query", expr: .}]}]}' |
+python3 tests/e2e/monitoring.py queries | jq -Rn '{groups: [{name: "all", rules: [inputs | {record: "query", expr: .}]}]}' |
 	"$promtool" check rules --lint=none /dev/stdin
 echo "ok - the queries of the dashboards are valid"

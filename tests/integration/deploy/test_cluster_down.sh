@@ -56,7 +56,7 @@ test_a_benchmark_stops_if_a_reboot_has_left_the_kubeconfig() {
 		clusters: [{name: local, cluster: {server: "$API_SERVER"}}]
 		users: [{name: admin, user: {}}]
 	END
-	KUBECONFIG=$TMP/kubeconfig stops /usr/bin/python3 -B bench/control-plane/run.py
+	KUBECONFIG=$TMP/kubeconfig stops python3 -B bench/control-plane/run.py
 }
 
 test_down_deletes_the_kubeconfig_even_of_a_cluster_without_its_bridge() {

@@ -151,7 +151,7 @@ test_6_a_missing_server_of_three_is_named() {
 }
 
 test_7_the_metrics_of_gateways_name_their_outages() {
-	env "${nginx_variables[@]}" /usr/bin/python3 -B tests/integration/support/gateway_outages.py "${bin%/bin}"
+	env "${nginx_variables[@]}" python3 -B tests/integration/support/gateway_outages.py "${bin%/bin}"
 }
 
 install_operator

@@ -12,8 +12,9 @@ export APIM_CACHE=$TMP/cache
 repository() {
 	mkdir "$TMP/$1" && cd "$TMP/$1"
 	git init -q
-	(cd "$TREE" && tar c Makefile .clang-{format,tidy} proto deploy/local/env.sh hack tests/tests.mk gateway/nginx/module.mk) | tar x
-	printf '/build/\n/hack/\n/deploy/local/\n' >.gitignore
+	(cd "$TREE" && tar c Makefile .clang-{format,tidy} .{node,python}-version proto deploy/{dist/lib.sh,local/{env.sh,toolchain.sh,lib/conda.sh}} \
+		hack tests/tests.mk gateway/nginx/module.mk) | tar x
+	printf '/build/\n/hack/\n/deploy/dist/\n/deploy/local/\n' >.gitignore
 	git -C "$TREE" ls-files -z | xargs -0 dirname | sort -u | xargs -d '\n' mkdir -p
 	echo 'int a;' >lib/base/a.h
 	printf '#!/bin/bash\necho "%s"\n' one >deploy/one.sh
@@ -63,7 +64,7 @@ runs_in_a_clone() {
 
 test_clang_tidy_runs_again_only_for_another_header_flag_configuration_or_version() {
 	repository tidy
-	linter_wrap clang-tidy
+	linter_wrap clang-tidy-22
 	printf '#include "lib/base/c.h"\nint half(int n);\n' >lib/base/b.h
 	echo '#define PARTS 2' >lib/base/c.h
 	printf '#include "lib/base/b.h"\nint half(int n) { return n / PARTS; }\n' >lib/base/b.c
@@ -71,7 +72,7 @@ test_clang_tidy_runs_again_only_for_another_header_flag_configuration_or_version
 	echo 'int unrelated;' >lib/base/d.h
 	expect 'status 0, runs 0' runs_in_a_clone check-tidy
 	expect 'status 0, runs 1' runs_in_a_clone check-tidy LINT_CACHE=
-	expect 'status 0, runs 1' runs_in_a_clone check-tidy STD=-std=c11
+	expect 'status 0, runs 1' runs_in_a_clone check-tidy STD=-std=gnu23
 	PATCH=1 expect 'status 0, runs 1' runs_in_a_clone check-tidy
 	sed -i 's/value: 80/value: 70/' .clang-tidy
 	expect 'status 0, runs 1' runs_in_a_clone check-tidy

@@ -21,7 +21,7 @@ tree_make() {
 		script_write "$file" 'echo 1 >>load; sleep 0.2; echo -1 >>load; echo "ok - $0"'
 	done
 	cat >Makefile <<-'END'
-		all access:
+		all access test-libraries:
 		e2e: ; @tests/e2e/run.sh $(E2E)
 		build/release/%.log: % ; @hack/check.sh $@ $<
 		logs = $(patsubst %,build/release/%.log,$(or $T,$(wildcard tests/$@/*)))

@@ -36,7 +36,7 @@ run_gateway "$(free_port)" GATEWAY_HTTPS_PORT="$https" GATEWAY_WORKERS=1 PORTAL_
 	PORTAL_LIVE_URL="$PORTAL/gateway/live" PORTAL_CA="$(cat "$TMP/front/tls.crt")"
 trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 
-browser() { PASSWORD=$(admin_password) timeout "$(patience_for 600)" /usr/bin/python3 -B tests/integration/portal/clients.py "$1"; }
+browser() { PASSWORD=$(admin_password) timeout "$(patience_for 600)" python3 -B tests/integration/portal/clients.py "$1"; }
 
 test_samples_in_four_languages_send_the_same_requests() { browser samples; }
 test_console_sends_typed_inputs_and_files() { browser console; }

@@ -86,6 +86,6 @@ trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
-test_a_customer_registers_and_keeps_one_key_through_plans_and_a_suspension() { timeout "$(patience_for 900)" /usr/bin/python3 -B tests/integration/portal/customers.py; }
+test_a_customer_registers_and_keeps_one_key_through_plans_and_a_suspension() { timeout "$(patience_for 900)" python3 -B tests/integration/portal/customers.py; }
 
 run_tests

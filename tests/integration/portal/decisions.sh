@@ -47,6 +47,6 @@ PASSWORD=$(admin_password)
 export TMP PASSWORD BUS=$bus PORTAL=https://127.0.0.1:$front SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
-test_old_pages_change_nothing_and_new_ones_show_the_present_state() { timeout "$(patience_for 900)" /usr/bin/python3 -B tests/integration/portal/decisions.py; }
+test_old_pages_change_nothing_and_new_ones_show_the_present_state() { timeout "$(patience_for 900)" python3 -B tests/integration/portal/decisions.py; }
 
 run_tests

@@ -53,6 +53,6 @@ PASSWORD=$(admin_password)
 export TMP PASSWORD BUS=$bus PORTAL=https://127.0.0.1:$front BACKEND_PORT=$backend SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
-test_copied_commands_get_200_and_the_pages_explain_refusals() { timeout "$(patience_for 900)" /usr/bin/python3 -B tests/integration/portal/first_call.py; }
+test_copied_commands_get_200_and_the_pages_explain_refusals() { timeout "$(patience_for 900)" python3 -B tests/integration/portal/first_call.py; }
 
 run_tests

@@ -64,7 +64,7 @@ pod_stop() {
 
 test_key_moves_to_a_new_version_and_dialogs_name_what_stops() {
 	pod_start
-	PASSWORD=$(admin_password) timeout "$(patience_for 400)" /usr/bin/python3 -B tests/integration/portal/keys.py
+	PASSWORD=$(admin_password) timeout "$(patience_for 400)" python3 -B tests/integration/portal/keys.py
 }
 
 # ---- a leak ----

@@ -73,6 +73,6 @@ trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 export TMP APICTL=$bin/apictl PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
-test_a_team_changes_its_plan_and_learns_of_a_deprecation() { timeout "$(patience_for 900)" /usr/bin/python3 -B tests/integration/portal/plans.py; }
+test_a_team_changes_its_plan_and_learns_of_a_deprecation() { timeout "$(patience_for 900)" python3 -B tests/integration/portal/plans.py; }
 
 run_tests

@@ -9,7 +9,7 @@ set -uo pipefail
 . tests/integration/support/services.sh
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
-command -v chromedriver >/dev/null || { echo "test_devportal.sh: SKIPPED: chromedriver is missing (deploy/local/apt.sh chromium-driver python3-selenium)" >&2; exit 77; }
+command -v chromedriver >/dev/null || { echo "test_devportal.sh: SKIPPED: chromedriver is missing (deploy/local/apt.sh chromium-driver)" >&2; exit 77; }
 
 front=$(free_port) http=$(free_port)
 k apply -f - >"$TMP/objects.log" 2>&1 <<END || { cat "$TMP/objects.log"; exit 1; }
@@ -101,7 +101,7 @@ eventually admin_password
 # browser TEST: see devportal.py.
 export TMP BUS=$bus PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
-browser() { PASSWORD=$(admin_password) timeout "$(patience_for 400)" /usr/bin/python3 tests/integration/portal/devportal.py "$1"; }
+browser() { PASSWORD=$(admin_password) timeout "$(patience_for 400)" python3 tests/integration/portal/devportal.py "$1"; }
 
 test_first_answer_within_six_clicks() { browser first_answer; }
 test_search_and_other_addresses_lead_to_the_pages() { browser find; }

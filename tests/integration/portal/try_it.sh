@@ -38,7 +38,7 @@ run_gateway "$(free_port)" GATEWAY_HTTPS_PORT="$https" GATEWAY_WORKERS=1 PORTAL_
 	PORTAL_LIVE_URL="$PORTAL/gateway/live" PORTAL_CA="$(cat "$TMP/front/tls.crt")"
 trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 
-browser() { PASSWORD=$(admin_password) timeout "$(patience_for 900)" /usr/bin/python3 -B tests/integration/portal/try_it.py "$1"; }
+browser() { PASSWORD=$(admin_password) timeout "$(patience_for 900)" python3 -B tests/integration/portal/try_it.py "$1"; }
 
 test_each_encoding_passes_the_validation_from_the_page_and_from_its_copies() { browser encodings; }
 test_console_sends_what_it_shows_and_reports_what_happened() { browser console; }

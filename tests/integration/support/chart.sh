@@ -7,7 +7,7 @@ images=(operator portal toolkit gateway nats kaniko)
 
 # YAML documents as a sorted list in JSON.
 normalize() {
-	/usr/bin/python3 -c 'import json, sys, yaml; print(json.dumps([o for o in yaml.load_all(sys.stdin, yaml.CSafeLoader) if o]))' |
+	python3 -c 'import json, sys, yaml; print(json.dumps([o for o in yaml.load_all(sys.stdin, yaml.CSafeLoader) if o]))' |
 		jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)'
 }
 

@@ -7,7 +7,7 @@ trap 'rm -rf "$work"' EXIT
 # shellcheck source=deploy/images/buildah.sh
 . deploy/images/buildah.sh
 
-node=build/tools/socket-io/node/bin/node
+node=$(node --print process.execPath)
 container=$("${buildah[@]}" from scratch)
 root=$("${buildah[@]}" mount "$container")
 mkdir -p "$root/app" "$root/usr/lib"

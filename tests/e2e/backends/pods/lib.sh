@@ -24,5 +24,5 @@ pods_await() { quietly_within 120 "the pods of $1 run" k rollout status "deploym
 
 # client SCRIPT [ARGUMENT…]: runs a script of this folder, which prints its own results.
 client() {
-	NS=$NS PATIENCE=$PATIENCE NODE_PATH=$TREE/build/tools/socket-io/node_modules build/tools/socket-io/node/bin/node "$E2E/backends/pods/$1" "${@:2}"
+	NS=$NS PATIENCE=$PATIENCE NODE_PATH=$TREE/build/tools/socket-io/node_modules node "$E2E/backends/pods/$1" "${@:2}"
 }

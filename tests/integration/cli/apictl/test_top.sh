@@ -121,7 +121,7 @@ second   0       0     0     0         -      -      -      -' top -n team --sin
 test_a_grpc_call_counts_by_its_own_status() {
 	api grpc
 	pod grpc grpc-1
-	/usr/bin/python3 -B tests/integration/support/grpc_calls.py "${apictl%/bin/*}" log |
+	python3 -B tests/integration/support/grpc_calls.py "${apictl%/bin/*}" log |
 		while read -r line; do echo "$(date -u +%FT%T.%NZ) $line"; done >"$TMP/grpc-1.mgwgrpc"
 	top grpc --since 1h | grep '^calls: 3   4xx: 1   5xx: 1 '
 }

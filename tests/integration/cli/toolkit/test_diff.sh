@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # test_diff.sh: which changes toolkit diff calls breaking.
-# full (wide): it needs a schema validator from PyPI
+# full (wide): it compares many schemas with a validator
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/cli/toolkit/lib.sh
 . "$(dirname "$0")/lib.sh"
-schema_changes=("$PWD/build/tools/validator/bin/python" "$PWD/tests/integration/cli/toolkit/schema_changes.py")
+schema_changes=(python3 "$PWD/tests/integration/cli/toolkit/schema_changes.py")
 leak_guide=$PWD/docs/how-to/stop-a-leaked-credential.md
 
 # Each line of the input is a sed script for old.yaml, "|", and the codes that toolkit diff reports.

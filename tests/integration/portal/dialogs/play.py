@@ -114,7 +114,7 @@ def find(answer, path):
     for key in path.split("."):
         try:
             answer = answer[int(key) if isinstance(answer, list) else key]
-        except (KeyError, IndexError, TypeError, ValueError):
+        except KeyError, IndexError, TypeError, ValueError:
             raise Wrong(f"the answer has no {path}") from None
     return answer
 

@@ -51,7 +51,7 @@ static int lines_with(const char *word)
 	char line[1024];
 	int n = 0;
 
-	rewind(lines);
+	assert_int_equal(fseek(lines, 0, SEEK_SET), 0);
 	while (fgets(line, sizeof(line), lines))
 		n += strstr(line, word) != NULL;
 	return n;
