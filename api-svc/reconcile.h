@@ -2,8 +2,6 @@
 #ifndef API_SVC_RECONCILE_H
 #define API_SVC_RECONCILE_H
 
-#include <stdbool.h>
-
 #include "api-svc/pod/pod.h"
 #include "lib/base/attr.h"
 

@@ -3,8 +3,6 @@
 #ifndef BUILDER_SVC_OBSERVE_H
 #define BUILDER_SVC_OBSERVE_H
 
-#include <stdbool.h>
-
 #include "builder-svc/registry/append.h"
 #include "builder-svc/registry/client.h"
 #include "lib/base/attr.h"

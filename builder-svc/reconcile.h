@@ -6,8 +6,6 @@
 #ifndef BUILDER_SVC_RECONCILE_H
 #define BUILDER_SVC_RECONCILE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

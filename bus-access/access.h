@@ -3,7 +3,6 @@
 #ifndef BUS_ACCESS_ACCESS_H
 #define BUS_ACCESS_ACCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/clock.h"

@@ -2,8 +2,6 @@
 #ifndef BUS_ACCESS_METRICS_H
 #define BUS_ACCESS_METRICS_H
 
-#include <stdbool.h>
-
 struct probe;
 struct quota_store;
 

@@ -6,7 +6,6 @@
 #ifndef BUS_ACCESS_RECOVERY_H
 #define BUS_ACCESS_RECOVERY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/err.h"

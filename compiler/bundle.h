@@ -11,7 +11,6 @@
 #ifndef COMPILER_BUNDLE_H
 #define COMPILER_BUNDLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "compiler/toolkit.h"

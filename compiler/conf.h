@@ -76,7 +76,6 @@
 #ifndef COMPILER_CONF_H
 #define COMPILER_CONF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

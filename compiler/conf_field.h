@@ -2,7 +2,6 @@
 #ifndef COMPILER_CONF_FIELD_H
 #define COMPILER_CONF_FIELD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

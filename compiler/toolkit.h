@@ -13,7 +13,6 @@
 #ifndef COMPILER_TOOLKIT_H
 #define COMPILER_TOOLKIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef ENDPOINT_SVC_BACKEND_H
 #define ENDPOINT_SVC_BACKEND_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct arena;

@@ -7,8 +7,6 @@
 #ifndef ENDPOINT_SVC_ENDPOINT_H
 #define ENDPOINT_SVC_ENDPOINT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -7,8 +7,6 @@
 #ifndef ENDPOINT_SVC_RETAINED_PORTS_H
 #define ENDPOINT_SVC_RETAINED_PORTS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct json;

@@ -16,8 +16,6 @@
 #ifndef RATELIMIT_SVC_RATELIMIT_H
 #define RATELIMIT_SVC_RATELIMIT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

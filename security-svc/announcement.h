@@ -8,8 +8,6 @@
 #ifndef SECURITY_SVC_ANNOUNCEMENT_H
 #define SECURITY_SVC_ANNOUNCEMENT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef SECURITY_SVC_COMPILE_H
 #define SECURITY_SVC_COMPILE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/security.h"

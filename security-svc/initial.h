@@ -6,8 +6,6 @@
 #ifndef SECURITY_SVC_INITIAL_H
 #define SECURITY_SVC_INITIAL_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

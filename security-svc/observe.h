@@ -2,8 +2,6 @@
 #ifndef SECURITY_SVC_OBSERVE_H
 #define SECURITY_SVC_OBSERVE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

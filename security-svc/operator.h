@@ -13,8 +13,6 @@
 #ifndef SECURITY_SVC_OPERATOR_H
 #define SECURITY_SVC_OPERATOR_H
 
-#include <stdbool.h>
-
 #include "lib/x509/validity.h"
 
 struct arena;

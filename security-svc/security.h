@@ -6,8 +6,6 @@
 #ifndef SECURITY_SVC_SECURITY_H
 #define SECURITY_SVC_SECURITY_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -3,8 +3,6 @@
 #ifndef SECURITY_SVC_WITHDRAWN_H
 #define SECURITY_SVC_WITHDRAWN_H
 
-#include <stdbool.h>
-
 struct security;
 struct security_policy;
 struct world;

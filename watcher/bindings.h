@@ -12,8 +12,6 @@
 #ifndef WATCHER_BINDINGS_H
 #define WATCHER_BINDINGS_H
 
-#include <stdbool.h>
-
 #include "lib/base/clock.h"
 #include "lib/kube/kube.h"
 

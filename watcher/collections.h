@@ -3,7 +3,6 @@
 #ifndef WATCHER_COLLECTIONS_H
 #define WATCHER_COLLECTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct index;

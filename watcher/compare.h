@@ -3,7 +3,6 @@
 #ifndef WATCHER_COMPARE_H
 #define WATCHER_COMPARE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/kind.h"

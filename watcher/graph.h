@@ -4,7 +4,6 @@
 #ifndef WATCHER_GRAPH_H
 #define WATCHER_GRAPH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/queue.h>

@@ -36,7 +36,6 @@
 #ifndef WATCHER_INDEX_H
 #define WATCHER_INDEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef WATCHER_LEASE_H
 #define WATCHER_LEASE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

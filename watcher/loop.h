@@ -7,7 +7,6 @@
 #ifndef WATCHER_LOOP_H
 #define WATCHER_LOOP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

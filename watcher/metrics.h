@@ -2,7 +2,6 @@
 #ifndef WATCHER_METRICS_H
 #define WATCHER_METRICS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/bus/fullness.h"

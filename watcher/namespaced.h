@@ -3,7 +3,6 @@
 #ifndef WATCHER_NAMESPACED_H
 #define WATCHER_NAMESPACED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct kube_watch;

@@ -9,8 +9,6 @@
 #ifndef WATCHER_UPGRADE_H
 #define WATCHER_UPGRADE_H
 
-#include <stdbool.h>
-
 struct index;
 struct json;
 struct root;

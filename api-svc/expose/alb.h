@@ -7,7 +7,6 @@
 #ifndef API_SVC_EXPOSE_ALB_H
 #define API_SVC_EXPOSE_ALB_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct inputs;

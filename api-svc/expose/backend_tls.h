@@ -11,8 +11,6 @@
 #ifndef API_SVC_EXPOSE_BACKEND_TLS_H
 #define API_SVC_EXPOSE_BACKEND_TLS_H
 
-#include <stdbool.h>
-
 #include "lib/conf/conf.h"
 #include "lib/plan/check.h"
 

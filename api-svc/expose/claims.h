@@ -10,8 +10,6 @@
 #ifndef API_SVC_EXPOSE_CLAIMS_H
 #define API_SVC_EXPOSE_CLAIMS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct arena;

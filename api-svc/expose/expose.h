@@ -14,8 +14,6 @@
 #ifndef API_SVC_EXPOSE_EXPOSE_H
 #define API_SVC_EXPOSE_EXPOSE_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -3,8 +3,6 @@
 #ifndef API_SVC_EXPOSE_HEALTH_PATH_H
 #define API_SVC_EXPOSE_HEALTH_PATH_H
 
-#include <stdbool.h>
-
 struct inputs;
 
 /* The path for probes and health checks on the traffic port. */

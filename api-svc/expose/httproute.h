@@ -2,7 +2,6 @@
 #ifndef API_SVC_EXPOSE_HTTPROUTE_H
 #define API_SVC_EXPOSE_HTTPROUTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "api-svc/expose/route.h"

@@ -8,8 +8,6 @@
 #ifndef API_SVC_EXPOSE_MEMBER_ROUTES_H
 #define API_SVC_EXPOSE_MEMBER_ROUTES_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

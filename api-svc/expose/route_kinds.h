@@ -3,8 +3,6 @@
 #ifndef API_SVC_EXPOSE_ROUTE_KINDS_H
 #define API_SVC_EXPOSE_ROUTE_KINDS_H
 
-#include <stdbool.h>
-
 #include "api-svc/expose/route.h"
 #include "lib/conf/conf.h"
 #include "lib/plan/check.h"

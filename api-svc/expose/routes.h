@@ -3,7 +3,6 @@
 #ifndef API_SVC_EXPOSE_ROUTES_H
 #define API_SVC_EXPOSE_ROUTES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef API_SVC_EXPOSE_SERVICE_PORT_H
 #define API_SVC_EXPOSE_SERVICE_PORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct conf;

@@ -3,7 +3,6 @@
 #ifndef API_SVC_EXPOSE_SERVING_PODS_H
 #define API_SVC_EXPOSE_SERVING_PODS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct inputs;

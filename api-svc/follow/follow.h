@@ -4,8 +4,6 @@
 #ifndef API_SVC_FOLLOW_FOLLOW_H
 #define API_SVC_FOLLOW_FOLLOW_H
 
-#include <stdbool.h>
-
 #include "api-svc/follow/source.h"
 
 struct inputs;

@@ -6,8 +6,6 @@
 #ifndef API_SVC_IMAGE_BUILD_H
 #define API_SVC_IMAGE_BUILD_H
 
-#include <stdbool.h>
-
 #include "compiler/toolkit.h"
 
 struct build_recipe;

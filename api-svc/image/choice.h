@@ -2,8 +2,6 @@
 #ifndef API_SVC_IMAGE_CHOICE_H
 #define API_SVC_IMAGE_CHOICE_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct build;

@@ -5,8 +5,6 @@
 #ifndef API_SVC_IMAGE_HISTORY_H
 #define API_SVC_IMAGE_HISTORY_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -6,8 +6,6 @@
 #ifndef API_SVC_IMAGE_PULL_SECRET_H
 #define API_SVC_IMAGE_PULL_SECRET_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct image;

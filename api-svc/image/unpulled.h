@@ -3,8 +3,6 @@
 #ifndef API_SVC_IMAGE_UNPULLED_H
 #define API_SVC_IMAGE_UNPULLED_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -2,8 +2,6 @@
 #ifndef API_SVC_INPUTS_API_POLICIES_H
 #define API_SVC_INPUTS_API_POLICIES_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct inputs;

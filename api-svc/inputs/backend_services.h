@@ -8,8 +8,6 @@
 #ifndef API_SVC_INPUTS_BACKEND_SERVICES_H
 #define API_SVC_INPUTS_BACKEND_SERVICES_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 #include "lib/plan/check.h"
 

@@ -5,8 +5,6 @@
 #ifndef API_SVC_INPUTS_DELETED_SECURITY_H
 #define API_SVC_INPUTS_DELETED_SECURITY_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct needs;
 

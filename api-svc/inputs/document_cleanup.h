@@ -9,8 +9,6 @@
 #ifndef API_SVC_INPUTS_DOCUMENT_CLEANUP_H
 #define API_SVC_INPUTS_DOCUMENT_CLEANUP_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct needs;
 struct plan;

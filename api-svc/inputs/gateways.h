@@ -5,7 +5,6 @@
 #ifndef API_SVC_INPUTS_GATEWAYS_H
 #define API_SVC_INPUTS_GATEWAYS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/api.h"

@@ -7,8 +7,6 @@
 #ifndef API_SVC_INPUTS_INPUTS_H
 #define API_SVC_INPUTS_INPUTS_H
 
-#include <stdbool.h>
-
 #include "compiler/toolkit.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"

@@ -9,8 +9,6 @@
 #ifndef API_SVC_INPUTS_MEMBERSHIP_H
 #define API_SVC_INPUTS_MEMBERSHIP_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct json;
 struct needs;

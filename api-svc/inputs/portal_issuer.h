@@ -2,8 +2,6 @@
 #ifndef API_SVC_INPUTS_PORTAL_ISSUER_H
 #define API_SVC_INPUTS_PORTAL_ISSUER_H
 
-#include <stdbool.h>
-
 struct contract;
 struct contract_operation;
 struct inputs;

@@ -2,8 +2,6 @@
 #ifndef API_SVC_INPUTS_PORTAL_STATUS_H
 #define API_SVC_INPUTS_PORTAL_STATUS_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct ref;
 

@@ -4,8 +4,6 @@
 #ifndef API_SVC_INPUTS_ROLLBACK_RULES_H
 #define API_SVC_INPUTS_ROLLBACK_RULES_H
 
-#include <stdbool.h>
-
 struct arena;
 struct inputs;
 struct json;

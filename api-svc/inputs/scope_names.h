@@ -2,8 +2,6 @@
 #ifndef API_SVC_INPUTS_SCOPE_NAMES_H
 #define API_SVC_INPUTS_SCOPE_NAMES_H
 
-#include <stdbool.h>
-
 struct arena;
 struct inputs;
 struct json;

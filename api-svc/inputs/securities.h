@@ -4,8 +4,6 @@
 #ifndef API_SVC_INPUTS_SECURITIES_H
 #define API_SVC_INPUTS_SECURITIES_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct contract;

@@ -9,8 +9,6 @@
 #ifndef API_SVC_POD_BACKEND_LOGINS_H
 #define API_SVC_POD_BACKEND_LOGINS_H
 
-#include <stdbool.h>
-
 struct contract;
 struct inputs;
 struct needs;

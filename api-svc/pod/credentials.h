@@ -9,8 +9,6 @@
 #ifndef API_SVC_POD_CREDENTIALS_H
 #define API_SVC_POD_CREDENTIALS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

@@ -11,8 +11,6 @@
 #ifndef API_SVC_POD_DENY_LISTS_H
 #define API_SVC_POD_DENY_LISTS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

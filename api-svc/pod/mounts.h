@@ -7,8 +7,6 @@
 #ifndef API_SVC_POD_MOUNTS_H
 #define API_SVC_POD_MOUNTS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -2,8 +2,6 @@
 #ifndef API_SVC_POD_POD_H
 #define API_SVC_POD_POD_H
 
-#include <stdbool.h>
-
 struct arena;
 struct json;
 struct vec;

@@ -4,8 +4,6 @@
 #ifndef API_SVC_POD_TELEMETRY_H
 #define API_SVC_POD_TELEMETRY_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct json;
 struct needs;

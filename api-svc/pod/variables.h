@@ -3,8 +3,6 @@
 #ifndef API_SVC_POD_VARIABLES_H
 #define API_SVC_POD_VARIABLES_H
 
-#include <stdbool.h>
-
 struct conf_mount;
 struct contract;
 struct inputs;

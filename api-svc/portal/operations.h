@@ -4,8 +4,6 @@
 #ifndef API_SVC_PORTAL_OPERATIONS_H
 #define API_SVC_PORTAL_OPERATIONS_H
 
-#include <stdbool.h>
-
 struct arena;
 struct contract;
 struct contract_api;

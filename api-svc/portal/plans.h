@@ -3,8 +3,6 @@
 #ifndef API_SVC_PORTAL_PLANS_H
 #define API_SVC_PORTAL_PLANS_H
 
-#include <stdbool.h>
-
 struct contract;
 struct inputs;
 struct json;

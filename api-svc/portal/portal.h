@@ -8,8 +8,6 @@
 #ifndef API_SVC_PORTAL_PORTAL_H
 #define API_SVC_PORTAL_PORTAL_H
 
-#include <stdbool.h>
-
 struct contract;
 struct inputs;
 struct needs;

@@ -7,8 +7,6 @@
 #ifndef API_SVC_ROLLOUT_ACCEPTED_REVISION_H
 #define API_SVC_ROLLOUT_ACCEPTED_REVISION_H
 
-#include <stdbool.h>
-
 struct inputs;
 
 /* The inputs must be valid. */

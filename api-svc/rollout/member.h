@@ -3,8 +3,6 @@
 #ifndef API_SVC_ROLLOUT_MEMBER_H
 #define API_SVC_ROLLOUT_MEMBER_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -5,8 +5,6 @@
 #ifndef API_SVC_ROLLOUT_MOVE_H
 #define API_SVC_ROLLOUT_MOVE_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

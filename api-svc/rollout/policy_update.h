@@ -8,8 +8,6 @@
 #ifndef API_SVC_ROLLOUT_POLICY_UPDATE_H
 #define API_SVC_ROLLOUT_POLICY_UPDATE_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -2,8 +2,6 @@
 #ifndef API_SVC_ROLLOUT_ROLLOUT_H
 #define API_SVC_ROLLOUT_ROLLOUT_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct image;

@@ -3,8 +3,6 @@
 #ifndef API_SVC_ROLLOUT_VOLUME_SYNC_H
 #define API_SVC_ROLLOUT_VOLUME_SYNC_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct needs;
 struct plan;

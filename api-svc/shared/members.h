@@ -2,8 +2,6 @@
 #ifndef API_SVC_SHARED_MEMBERS_H
 #define API_SVC_SHARED_MEMBERS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct inputs;

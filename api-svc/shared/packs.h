@@ -3,7 +3,6 @@
 #ifndef API_SVC_SHARED_PACKS_H
 #define API_SVC_SHARED_PACKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct inputs;

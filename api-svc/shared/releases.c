@@ -25,7 +25,7 @@ enum {
 	MINOR_GROWTH_BYTES = 4 * 1024,
 };
 
-_Static_assert(JOIN_MAX_BYTES + RELEASE_MAX_BYTES < EDIT_MAX_BYTES,
+static_assert(JOIN_MAX_BYTES + RELEASE_MAX_BYTES < EDIT_MAX_BYTES,
 	"the largest candidate must fit into a pack that new members have filled");
 
 /* What one member offers, and how much of it is admitted. */

@@ -3,8 +3,6 @@
 #ifndef API_SVC_SHARED_USED_SECURITIES_H
 #define API_SVC_SHARED_USED_SECURITIES_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct inputs;

@@ -3,8 +3,6 @@
 #ifndef API_SVC_STAGE_REPORTS_H
 #define API_SVC_STAGE_REPORTS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct inputs;

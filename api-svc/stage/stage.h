@@ -7,8 +7,6 @@
 #ifndef API_SVC_STAGE_STAGE_H
 #define API_SVC_STAGE_STAGE_H
 
-#include <stdbool.h>
-
 #include "api-svc/names.h"
 
 struct arena;

@@ -8,8 +8,6 @@
 #ifndef API_SVC_STAGE_TIERS_H
 #define API_SVC_STAGE_TIERS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

@@ -4,8 +4,6 @@
 #ifndef API_SVC_STATUS_BACKEND_PODS_H
 #define API_SVC_STATUS_BACKEND_PODS_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct needs;
 struct plan;

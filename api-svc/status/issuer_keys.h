@@ -7,8 +7,6 @@
 #ifndef API_SVC_STATUS_ISSUER_KEYS_H
 #define API_SVC_STATUS_ISSUER_KEYS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

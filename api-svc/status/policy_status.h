@@ -3,8 +3,6 @@
 #ifndef API_SVC_STATUS_POLICY_STATUS_H
 #define API_SVC_STATUS_POLICY_STATUS_H
 
-#include <stdbool.h>
-
 struct inputs;
 struct plan;
 

@@ -3,8 +3,6 @@
 #ifndef API_SVC_STATUS_SUMMARY_H
 #define API_SVC_STATUS_SUMMARY_H
 
-#include <stdbool.h>
-
 struct contract;
 struct plan;
 

@@ -6,8 +6,6 @@
 #ifndef API_SVC_WORKLOAD_ACME_H
 #define API_SVC_WORKLOAD_ACME_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

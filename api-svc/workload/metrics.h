@@ -3,8 +3,6 @@
 #ifndef API_SVC_WORKLOAD_METRICS_H
 #define API_SVC_WORKLOAD_METRICS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

@@ -12,8 +12,6 @@
 #ifndef API_SVC_WORKLOAD_PEERS_H
 #define API_SVC_WORKLOAD_PEERS_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct inputs;

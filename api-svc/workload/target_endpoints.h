@@ -3,7 +3,6 @@
 #ifndef API_SVC_WORKLOAD_TARGET_ENDPOINTS_H
 #define API_SVC_WORKLOAD_TARGET_ENDPOINTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct inputs;

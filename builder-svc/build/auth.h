@@ -3,8 +3,6 @@
 #ifndef BUILDER_SVC_BUILD_AUTH_H
 #define BUILDER_SVC_BUILD_AUTH_H
 
-#include <stdbool.h>
-
 #include "builder-svc/registry/image.h"
 #include "lib/api/object.h"
 

@@ -6,8 +6,6 @@
 #ifndef BUILDER_SVC_BUILD_BUILD_H
 #define BUILDER_SVC_BUILD_BUILD_H
 
-#include <stdbool.h>
-
 #include "builder-svc/build/builder.h"
 #include "builder-svc/registry/amazon.h"
 #include "builder-svc/registry/image.h"

@@ -8,8 +8,6 @@
 #ifndef BUILDER_SVC_BUILD_BUILDER_H
 #define BUILDER_SVC_BUILD_BUILDER_H
 
-#include <stdbool.h>
-
 struct append;
 struct build;
 struct err;

@@ -7,7 +7,6 @@
 #ifndef BUILDER_SVC_BUILD_STATE_H
 #define BUILDER_SVC_BUILD_STATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct build;

@@ -7,8 +7,6 @@
 #ifndef BUILDER_SVC_KANIKO_COPIES_H
 #define BUILDER_SVC_KANIKO_COPIES_H
 
-#include <stdbool.h>
-
 struct json;
 struct needs;
 struct plan;

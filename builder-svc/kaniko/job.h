@@ -6,7 +6,6 @@
 #ifndef BUILDER_SVC_KANIKO_JOB_H
 #define BUILDER_SVC_KANIKO_JOB_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/object.h"

@@ -6,7 +6,6 @@
 #ifndef BUILDER_SVC_KANIKO_QUEUE_H
 #define BUILDER_SVC_KANIKO_QUEUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct build;

@@ -6,8 +6,6 @@
 #ifndef BUILDER_SVC_KANIKO_STATUS_H
 #define BUILDER_SVC_KANIKO_STATUS_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

@@ -7,7 +7,6 @@
 #ifndef BUILDER_SVC_REGISTRY_AMAZON_H
 #define BUILDER_SVC_REGISTRY_AMAZON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -4,8 +4,6 @@
 #ifndef BUILDER_SVC_REGISTRY_APPEND_H
 #define BUILDER_SVC_REGISTRY_APPEND_H
 
-#include <stdbool.h>
-
 #include "builder-svc/registry/client.h"
 #include "builder-svc/registry/image.h"
 #include "lib/base/attr.h"

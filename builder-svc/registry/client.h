@@ -6,8 +6,6 @@
 #ifndef BUILDER_SVC_REGISTRY_CLIENT_H
 #define BUILDER_SVC_REGISTRY_CLIENT_H
 
-#include <stdbool.h>
-
 #include "builder-svc/registry/image.h"
 #include "lib/base/attr.h"
 

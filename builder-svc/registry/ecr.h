@@ -3,7 +3,6 @@
 #ifndef BUILDER_SVC_REGISTRY_ECR_H
 #define BUILDER_SVC_REGISTRY_ECR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "builder-svc/registry/amazon.h"

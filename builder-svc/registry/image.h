@@ -2,8 +2,6 @@
 #ifndef BUILDER_SVC_REGISTRY_IMAGE_H
 #define BUILDER_SVC_REGISTRY_IMAGE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef BUILDER_SVC_REGISTRY_LOOKUP_H
 #define BUILDER_SVC_REGISTRY_LOOKUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct arena;

@@ -3,7 +3,6 @@
 #ifndef BUILDER_SVC_REGISTRY_OCI_H
 #define BUILDER_SVC_REGISTRY_OCI_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

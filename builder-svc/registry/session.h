@@ -5,8 +5,6 @@
 #ifndef BUILDER_SVC_REGISTRY_SESSION_H
 #define BUILDER_SVC_REGISTRY_SESSION_H
 
-#include <stdbool.h>
-
 #include "builder-svc/registry/image.h"
 #include "lib/base/attr.h"
 #include "lib/http/http.h"

@@ -2,8 +2,6 @@
 #ifndef CLI_GATEWAY_LOCAL_BACKENDS_H
 #define CLI_GATEWAY_LOCAL_BACKENDS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -3,7 +3,6 @@
 #ifndef CLI_GATEWAY_LOCAL_LISTENERS_H
 #define CLI_GATEWAY_LOCAL_LISTENERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -2,8 +2,6 @@
 #ifndef CLI_GATEWAY_LOCAL_POD_H
 #define CLI_GATEWAY_LOCAL_POD_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct cluster;

@@ -3,8 +3,6 @@
 #ifndef CLI_GATEWAY_LOCAL_REVOKE_H
 #define CLI_GATEWAY_LOCAL_REVOKE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -3,7 +3,6 @@
 #ifndef CLI_MANIFESTS_COMMANDS_H
 #define CLI_MANIFESTS_COMMANDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef CLI_MANIFESTS_FILES_H
 #define CLI_MANIFESTS_FILES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/manifests/parts.h"

@@ -3,7 +3,6 @@
 #ifndef CLI_TOOLKIT_PROVE_H
 #define CLI_TOOLKIT_PROVE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

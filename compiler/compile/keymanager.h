@@ -8,8 +8,6 @@
 #ifndef COMPILER_COMPILE_KEYMANAGER_H
 #define COMPILER_COMPILE_KEYMANAGER_H
 
-#include <stdbool.h>
-
 #include "gateway/core/contract/contract.h"
 #include "lib/base/attr.h"
 

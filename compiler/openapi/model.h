@@ -6,7 +6,6 @@
 #ifndef COMPILER_OPENAPI_MODEL_H
 #define COMPILER_OPENAPI_MODEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "compiler/openapi/reader.h"

@@ -6,7 +6,6 @@
 #ifndef COMPILER_OPENAPI_READER_H
 #define COMPILER_OPENAPI_READER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "compiler/toolkit.h"

@@ -2,7 +2,6 @@
 #ifndef COMPILER_OVERLAY_JSONPATH_H
 #define COMPILER_OVERLAY_JSONPATH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

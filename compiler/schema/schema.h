@@ -7,8 +7,6 @@
 #ifndef COMPILER_SCHEMA_SCHEMA_H
 #define COMPILER_SCHEMA_SCHEMA_H
 
-#include <stdbool.h>
-
 #include "compiler/openapi/reader.h"
 
 struct contract_schema;

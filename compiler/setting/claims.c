@@ -9,7 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
-_Static_assert(2 * CLAIMS_MAX_NAMES <= (int)CLAIM_RULES_MAX, "an operation has room for two lists");
+static_assert(2 * CLAIMS_MAX_NAMES <= (int)CLAIM_RULES_MAX, "an operation has room for two lists");
 
 static int rules_compare(const void *x, const void *y)
 {

@@ -254,7 +254,7 @@ void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)
 
 void traffic_check_validated_size(struct model *m, const struct model_operation *op)
 {
-	_Static_assert(BODY_MAX_LARGE_BYTES == 8 << 20, "the message names the limit");
+	static_assert(BODY_MAX_LARGE_BYTES == 8 << 20, "the message names the limit");
 	if (op->contract.max_body_bytes > BODY_MAX_LARGE_BYTES &&
 		validation_of(&m->contract, &op->contract).requests != VALIDATION_REPORT)
 		reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),

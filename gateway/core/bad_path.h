@@ -5,8 +5,6 @@
 #ifndef GATEWAY_CORE_BAD_PATH_H
 #define GATEWAY_CORE_BAD_PATH_H
 
-#include <stdbool.h>
-
 struct decision;
 struct path_refusal;
 

@@ -8,8 +8,6 @@
 #ifndef GATEWAY_CORE_CORS_H
 #define GATEWAY_CORE_CORS_H
 
-#include <stdbool.h>
-
 #include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 

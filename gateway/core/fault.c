@@ -67,7 +67,7 @@ const struct fault faults[] = {
 		"Invalid Authentication scheme. API can not be used with this authentication scheme" },
 };
 
-_Static_assert(ARRAY_LEN(faults) <= FAULTS_MAX, "metrics have room for each code");
+static_assert(ARRAY_LEN(faults) <= FAULTS_MAX, "metrics have room for each code");
 const size_t n_faults = ARRAY_LEN(faults);
 
 const struct fault *fault_find(int code)

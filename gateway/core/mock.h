@@ -6,7 +6,6 @@
 #ifndef GATEWAY_CORE_MOCK_H
 #define GATEWAY_CORE_MOCK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

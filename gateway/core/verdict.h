@@ -3,7 +3,6 @@
 #ifndef GATEWAY_CORE_VERDICT_H
 #define GATEWAY_CORE_VERDICT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef GATEWAY_CORE_WAIT_H
 #define GATEWAY_CORE_WAIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/contract/contract.h"

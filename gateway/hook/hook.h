@@ -19,7 +19,6 @@
 #ifndef GATEWAY_HOOK_HOOK_H
 #define GATEWAY_HOOK_HOOK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef GATEWAY_HOOK_VIEW_H
 #define GATEWAY_HOOK_VIEW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/span.h"

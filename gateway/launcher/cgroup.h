@@ -2,8 +2,6 @@
 #ifndef GATEWAY_LAUNCHER_CGROUP_H
 #define GATEWAY_LAUNCHER_CGROUP_H
 
-#include <stdbool.h>
-
 /* The cgroup's limit rounded up, at least 1, at most the processors this process may run on;
  * without a limit those, at most 4: more workers cost memory on every node and help few. root is
  * "/sys/fs/cgroup"; versions 1 and 2 are understood. */

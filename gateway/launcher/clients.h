@@ -3,8 +3,6 @@
 #ifndef GATEWAY_LAUNCHER_CLIENTS_H
 #define GATEWAY_LAUNCHER_CLIENTS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

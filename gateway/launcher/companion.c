@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -45,7 +44,7 @@ void companion_init(struct companion *c, const struct settings *s)
 	};
 }
 
-static _Noreturn void become(const struct settings *s, const struct companion_process *p)
+[[noreturn]] static void become(const struct settings *s, const struct companion_process *p)
 {
 	char *const argv[] = { strdup(p->name), strdup(p->argument), NULL };
 

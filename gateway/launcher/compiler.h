@@ -3,7 +3,6 @@
 #ifndef GATEWAY_LAUNCHER_COMPILER_H
 #define GATEWAY_LAUNCHER_COMPILER_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct err;

@@ -2,8 +2,6 @@
 #ifndef GATEWAY_LAUNCHER_KEY_H
 #define GATEWAY_LAUNCHER_KEY_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -3,8 +3,6 @@
 #ifndef GATEWAY_LAUNCHER_MOUNTED_H
 #define GATEWAY_LAUNCHER_MOUNTED_H
 
-#include <stdbool.h>
-
 #include "lib/base/hash.h"
 
 struct settings;

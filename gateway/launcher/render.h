@@ -2,8 +2,6 @@
 #ifndef GATEWAY_LAUNCHER_RENDER_H
 #define GATEWAY_LAUNCHER_RENDER_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

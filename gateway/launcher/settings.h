@@ -60,7 +60,6 @@
 #ifndef GATEWAY_LAUNCHER_SETTINGS_H
 #define GATEWAY_LAUNCHER_SETTINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -5,8 +5,6 @@
 #ifndef GATEWAY_LAUNCHER_SNAPSHOT_H
 #define GATEWAY_LAUNCHER_SNAPSHOT_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct settings;

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -55,7 +54,7 @@ static void discard_output(void)
 		(void)dup2(fd, STDOUT_FILENO);
 }
 
-static _Noreturn void become_nginx(const struct settings *s)
+[[noreturn]] static void become_nginx(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	char *conf = arena_printf(a, "%s/nginx.conf", s->run_dir);

@@ -4,7 +4,6 @@
 #ifndef GATEWAY_SCHEMA_DECIMAL_H
 #define GATEWAY_SCHEMA_DECIMAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

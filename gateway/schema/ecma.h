@@ -2,7 +2,6 @@
 #ifndef GATEWAY_SCHEMA_ECMA_H
 #define GATEWAY_SCHEMA_ECMA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

@@ -2,8 +2,6 @@
 #ifndef GATEWAY_SCHEMA_FORMAT_H
 #define GATEWAY_SCHEMA_FORMAT_H
 
-#include <stdbool.h>
-
 #include "lib/base/span.h"
 
 struct string_format {

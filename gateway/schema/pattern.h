@@ -6,7 +6,6 @@
 #ifndef GATEWAY_SCHEMA_PATTERN_H
 #define GATEWAY_SCHEMA_PATTERN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -10,7 +10,6 @@
 #ifndef GATEWAY_SCHEMA_SCHEMA_H
 #define GATEWAY_SCHEMA_SCHEMA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/schema/value.h"

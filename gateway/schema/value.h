@@ -7,7 +7,6 @@
 #ifndef GATEWAY_SCHEMA_VALUE_H
 #define GATEWAY_SCHEMA_VALUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

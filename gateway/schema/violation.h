@@ -3,7 +3,6 @@
 #ifndef GATEWAY_SCHEMA_VIOLATION_H
 #define GATEWAY_SCHEMA_VIOLATION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

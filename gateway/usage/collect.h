@@ -3,7 +3,6 @@
 #ifndef GATEWAY_USAGE_COLLECT_H
 #define GATEWAY_USAGE_COLLECT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

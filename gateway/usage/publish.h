@@ -2,7 +2,6 @@
 #ifndef GATEWAY_USAGE_PUBLISH_H
 #define GATEWAY_USAGE_PUBLISH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -6,7 +6,6 @@
 #ifndef LIB_API_API_H
 #define LIB_API_API_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/mode.h"

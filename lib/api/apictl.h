@@ -3,7 +3,6 @@
 #ifndef LIB_API_APICTL_H
 #define LIB_API_APICTL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

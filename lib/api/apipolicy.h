@@ -2,8 +2,6 @@
 #ifndef LIB_API_APIPOLICY_H
 #define LIB_API_APIPOLICY_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

@@ -7,7 +7,6 @@
 #ifndef LIB_API_BUILD_H
 #define LIB_API_BUILD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

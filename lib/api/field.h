@@ -6,7 +6,6 @@
 #ifndef LIB_API_FIELD_H
 #define LIB_API_FIELD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef LIB_API_FINDING_H
 #define LIB_API_FINDING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

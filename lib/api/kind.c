@@ -55,7 +55,7 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_READY_ENDPOINTS] = { "ReadyEndpoints", "", "", NULL },
 };
 
-_Static_assert(KIND_COUNT <= 64, "a set of kinds is a uint64_t");
+static_assert(KIND_COUNT <= 64, "a set of kinds is a uint64_t");
 
 const struct kind_info *kind_info(enum kind kind)
 {

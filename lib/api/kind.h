@@ -2,7 +2,6 @@
 #ifndef LIB_API_KIND_H
 #define LIB_API_KIND_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum kind {

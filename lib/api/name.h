@@ -2,8 +2,6 @@
 #ifndef LIB_API_NAME_H
 #define LIB_API_NAME_H
 
-#include <stdbool.h>
-
 struct arena;
 
 bool name_is_subdomain(const char *text);  /* RFC 1123 subdomain: object names, host names */

@@ -5,7 +5,6 @@
 #ifndef LIB_API_OBJECT_H
 #define LIB_API_OBJECT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,8 +6,6 @@
 #ifndef LIB_API_PORTAL_H
 #define LIB_API_PORTAL_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

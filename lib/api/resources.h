@@ -2,8 +2,6 @@
 #ifndef LIB_API_RESOURCES_H
 #define LIB_API_RESOURCES_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

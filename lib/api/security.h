@@ -6,7 +6,6 @@
 #ifndef LIB_API_SECURITY_H
 #define LIB_API_SECURITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/caller/admission.h"

@@ -6,7 +6,6 @@
 #ifndef LIB_API_TARGETENDPOINT_H
 #define LIB_API_TARGETENDPOINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/mode.h"

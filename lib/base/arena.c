@@ -101,7 +101,7 @@ void arena_reset(struct arena *a)
 
 void *arena_alloc(struct arena *a, size_t size)
 {
-	const size_t align = _Alignof(max_align_t);
+	const size_t align = alignof(max_align_t);
 	struct block *b = a->blocks;
 	size_t want;
 

@@ -7,7 +7,6 @@
 
 #define MUST_CHECK __attribute__((warn_unused_result))
 #define PRINTF_LIKE(fmt, args) __attribute__((format(printf, fmt, args)))
-#define NORETURN __attribute__((noreturn))
 #define UNUSED __attribute__((unused))
 
 /* AUTO(arena_auto) struct arena *a = arena_new(…): calls arena_auto(&a) when the scope ends. */

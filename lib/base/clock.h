@@ -2,7 +2,6 @@
 #ifndef LIB_BASE_CLOCK_H
 #define LIB_BASE_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct clock_ops {

@@ -7,8 +7,6 @@
 #ifndef LIB_BASE_ERR_H
 #define LIB_BASE_ERR_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 enum err_code {

@@ -11,8 +11,6 @@
 #ifndef LIB_BASE_FIBER_H
 #define LIB_BASE_FIBER_H
 
-#include <stdbool.h>
-
 struct fiber;
 
 struct fiber *fiber_new(void);

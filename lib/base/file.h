@@ -3,7 +3,6 @@
 #define LIB_BASE_FILE_H
 
 #include <dirent.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -2,7 +2,6 @@
 #ifndef LIB_BASE_GZIP_H
 #define LIB_BASE_GZIP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef LIB_BASE_HASH_H
 #define LIB_BASE_HASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef LIB_BASE_PERCENT_H
 #define LIB_BASE_PERCENT_H
 
-#include <stdbool.h>
-
 #include "lib/base/span.h"
 
 struct arena;

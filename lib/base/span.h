@@ -2,7 +2,6 @@
 #ifndef LIB_BASE_SPAN_H
 #define LIB_BASE_SPAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 #include <strings.h>

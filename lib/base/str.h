@@ -7,7 +7,6 @@
 #ifndef LIB_BASE_STR_H
 #define LIB_BASE_STR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

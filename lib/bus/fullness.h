@@ -2,8 +2,6 @@
 #ifndef LIB_BUS_FULLNESS_H
 #define LIB_BUS_FULLNESS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct bus;

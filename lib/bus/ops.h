@@ -7,7 +7,6 @@
 #ifndef LIB_BUS_OPS_H
 #define LIB_BUS_OPS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #include <dlfcn.h>
 #include <openssl/ssl.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 
 enum {
@@ -22,10 +21,10 @@ enum {
  * fills in that pointer. Otherwise it is NULL until guard_init has run. */
 /* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define WRAP(name, wrapper)                                                                        \
-	extern __typeof__(name) name __attribute__((weak, alias(#wrapper)));                       \
-	extern __typeof__(name) __wrap_##name __attribute__((alias(#wrapper)));                    \
-	extern __typeof__(name) __real_##name __attribute__((weak));                               \
-	static __typeof__(name) *real_##name = __real_##name
+	extern typeof(name) name __attribute__((weak, alias(#wrapper)));                           \
+	extern typeof(name) __wrap_##name __attribute__((alias(#wrapper)));                        \
+	extern typeof(name) __real_##name __attribute__((weak));                                   \
+	static typeof(name) *real_##name = __real_##name
 /* NOLINTEND(bugprone-macro-parentheses) */
 
 WRAP(SSL_set_fd, session_set_socket);
@@ -39,7 +38,7 @@ static int marker_index; /* of the ex_data that marks a session as guarded */
 
 /* The outcome of this thread's last read or write. It has to be saved under the lock, because
  * another thread's call overwrites it in the session. */
-static _Thread_local int last_error;
+static thread_local int last_error;
 
 static void guard_init(void)
 {

@@ -19,8 +19,6 @@
 #ifndef LIB_BUS_TOPOLOGY_H
 #define LIB_BUS_TOPOLOGY_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct bus;

@@ -10,7 +10,6 @@
 #ifndef LIB_CONF_CONF_H
 #define LIB_CONF_CONF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef LIB_CONF_METRICS_H
 #define LIB_CONF_METRICS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -3,7 +3,6 @@
 #ifndef LIB_HTTP_HTTP_H
 #define LIB_HTTP_HTTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

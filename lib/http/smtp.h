@@ -6,8 +6,6 @@
 #ifndef LIB_HTTP_SMTP_H
 #define LIB_HTTP_SMTP_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -2,8 +2,6 @@
 #ifndef LIB_HTTP_URL_H
 #define LIB_HTTP_URL_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

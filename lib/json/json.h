@@ -10,7 +10,6 @@
 #ifndef LIB_JSON_JSON_H
 #define LIB_JSON_JSON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

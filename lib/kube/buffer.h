@@ -6,7 +6,6 @@
 #ifndef LIB_KUBE_BUFFER_H
 #define LIB_KUBE_BUFFER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -2,7 +2,6 @@
 #ifndef LIB_KUBE_CALL_H
 #define LIB_KUBE_CALL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/err.h"

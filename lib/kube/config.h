@@ -2,7 +2,6 @@
 #ifndef LIB_KUBE_CONFIG_H
 #define LIB_KUBE_CONFIG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -13,7 +13,6 @@
 #ifndef LIB_KUBE_FEED_H
 #define LIB_KUBE_FEED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/err.h"

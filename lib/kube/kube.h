@@ -7,7 +7,6 @@
 #ifndef LIB_KUBE_KUBE_H
 #define LIB_KUBE_KUBE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/kube/ops.h"

@@ -2,8 +2,6 @@
 #ifndef LIB_KUBE_LIST_H
 #define LIB_KUBE_LIST_H
 
-#include <stdbool.h>
-
 #include "lib/api/kind.h"
 #include "lib/base/attr.h"
 

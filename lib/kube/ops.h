@@ -9,7 +9,6 @@
 #ifndef LIB_KUBE_OPS_H
 #define LIB_KUBE_OPS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/api/object.h"

@@ -7,7 +7,6 @@
 #ifndef LIB_KUBE_PATH_H
 #define LIB_KUBE_PATH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/api/object.h"

@@ -4,8 +4,6 @@
 #ifndef LIB_KUBE_PLUGIN_H
 #define LIB_KUBE_PLUGIN_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef LIB_KUBE_STATUS_H
 #define LIB_KUBE_STATUS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/err.h"

@@ -9,7 +9,6 @@
 #ifndef LIB_KUBE_STREAM_H
 #define LIB_KUBE_STREAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -3,7 +3,6 @@
 #ifndef LIB_KUBE_TOKEN_H
 #define LIB_KUBE_TOKEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

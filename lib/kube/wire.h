@@ -9,7 +9,6 @@
 #ifndef LIB_KUBE_WIRE_H
 #define LIB_KUBE_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef LIB_MSG_MSG_H
 #define LIB_MSG_MSG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,7 +1,6 @@
 #include "lib/plan/check.h"
 
 #include <stdarg.h>
-#include <stdbool.h>
 
 #include "lib/base/arena.h"
 #include "lib/plan/reasons.h"

@@ -3,8 +3,6 @@
 #ifndef LIB_PLAN_CONDITIONS_H
 #define LIB_PLAN_CONDITIONS_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 #include "lib/plan/check.h"
 

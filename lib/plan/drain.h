@@ -3,8 +3,6 @@
 #ifndef LIB_PLAN_DRAIN_H
 #define LIB_PLAN_DRAIN_H
 
-#include <stdbool.h>
-
 #include "lib/plan/check.h"
 
 struct world;

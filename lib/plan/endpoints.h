@@ -3,8 +3,6 @@
 #ifndef LIB_PLAN_ENDPOINTS_H
 #define LIB_PLAN_ENDPOINTS_H
 
-#include <stdbool.h>
-
 struct arena;
 struct json;
 struct vec;

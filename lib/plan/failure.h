@@ -3,8 +3,6 @@
 #ifndef LIB_PLAN_FAILURE_H
 #define LIB_PLAN_FAILURE_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 
 struct arena;

@@ -7,8 +7,6 @@
 #ifndef LIB_PLAN_MARK_H
 #define LIB_PLAN_MARK_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 
 /* Returns whether the object is a shared input: an APIPolicy, a ConfigMap or Secret in system_ns,

@@ -7,8 +7,6 @@
 #ifndef LIB_PLAN_ORPHAN_H
 #define LIB_PLAN_ORPHAN_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 
 struct world;

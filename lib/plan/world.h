@@ -7,7 +7,6 @@
 #ifndef LIB_PLAN_WORLD_H
 #define LIB_PLAN_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

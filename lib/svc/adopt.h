@@ -2,8 +2,6 @@
 #ifndef LIB_SVC_ADOPT_H
 #define LIB_SVC_ADOPT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -22,7 +22,6 @@
 #ifndef LIB_SVC_CACHE_H
 #define LIB_SVC_CACHE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/object.h"

@@ -4,8 +4,6 @@
 #ifndef LIB_SVC_DENIED_H
 #define LIB_SVC_DENIED_H
 
-#include <stdbool.h>
-
 struct err;
 struct runtime;
 struct world;

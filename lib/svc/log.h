@@ -11,7 +11,6 @@
 #ifndef LIB_SVC_LOG_H
 #define LIB_SVC_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum log_level {

@@ -3,8 +3,6 @@
 #ifndef LIB_SVC_OPTIONS_H
 #define LIB_SVC_OPTIONS_H
 
-#include <stdbool.h>
-
 struct options {
 	const char *kubeconfig;
 	const char *nats_url;

@@ -7,7 +7,6 @@
 #ifndef LIB_SVC_OUTAGE_H
 #define LIB_SVC_OUTAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

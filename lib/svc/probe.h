@@ -7,7 +7,6 @@
 #ifndef LIB_SVC_PROBE_H
 #define LIB_SVC_PROBE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

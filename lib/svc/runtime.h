@@ -4,7 +4,6 @@
 #ifndef LIB_SVC_RUNTIME_H
 #define LIB_SVC_RUNTIME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,8 +7,6 @@
 #ifndef LIB_SVC_SCHEDULER_H
 #define LIB_SVC_SCHEDULER_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct delivery;

@@ -12,8 +12,6 @@
 #ifndef LIB_SVC_SERVICE_H
 #define LIB_SVC_SERVICE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -3,7 +3,6 @@
 #ifndef LIB_X509_CERT_H
 #define LIB_X509_CERT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef LIB_X509_MAKE_H
 #define LIB_X509_MAKE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

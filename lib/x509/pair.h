@@ -2,8 +2,6 @@
 #ifndef LIB_X509_PAIR_H
 #define LIB_X509_PAIR_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -1,5 +1,4 @@
 /* Writes a JSON value as YAML, with libyaml's emitter. */
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>

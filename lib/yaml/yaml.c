@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <math.h>
 #include <search.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <yaml.h>
 

@@ -7,7 +7,6 @@
 #ifndef PORTAL_CORE_APPLICATION_H
 #define PORTAL_CORE_APPLICATION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/vec.h"

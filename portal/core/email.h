@@ -2,8 +2,6 @@
 #ifndef PORTAL_CORE_EMAIL_H
 #define PORTAL_CORE_EMAIL_H
 
-#include <stdbool.h>
-
 /* Returns whether the text is a single address that is safe to use in a mailto: link, a list, a
  * header and an SMTP command. Accepts NULL. */
 bool email_is_valid(const char *text);

@@ -2,7 +2,6 @@
 #ifndef PORTAL_CORE_ENTRY_H
 #define PORTAL_CORE_ENTRY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/object.h"

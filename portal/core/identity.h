@@ -14,7 +14,6 @@
 #ifndef PORTAL_CORE_IDENTITY_H
 #define PORTAL_CORE_IDENTITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/object.h"

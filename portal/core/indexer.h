@@ -8,7 +8,6 @@
 #ifndef PORTAL_CORE_INDEXER_H
 #define PORTAL_CORE_INDEXER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

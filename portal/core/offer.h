@@ -3,8 +3,6 @@
 #ifndef PORTAL_CORE_OFFER_H
 #define PORTAL_CORE_OFFER_H
 
-#include <stdbool.h>
-
 struct arena;
 struct entry;
 struct json;

@@ -13,8 +13,6 @@
 #ifndef PORTAL_CORE_OVERRIDE_H
 #define PORTAL_CORE_OVERRIDE_H
 
-#include <stdbool.h>
-
 struct arena;
 struct entry;
 struct json;

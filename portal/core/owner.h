@@ -9,8 +9,6 @@
 #ifndef PORTAL_CORE_OWNER_H
 #define PORTAL_CORE_OWNER_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

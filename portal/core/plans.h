@@ -10,8 +10,6 @@
 #ifndef PORTAL_CORE_PLANS_H
 #define PORTAL_CORE_PLANS_H
 
-#include <stdbool.h>
-
 struct arena;
 struct caller;
 struct entry;

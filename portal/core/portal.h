@@ -5,7 +5,6 @@
 #ifndef PORTAL_CORE_PORTAL_H
 #define PORTAL_CORE_PORTAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/api/object.h"

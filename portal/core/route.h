@@ -8,7 +8,6 @@
 #ifndef PORTAL_CORE_ROUTE_H
 #define PORTAL_CORE_ROUTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "portal/core/txn.h"

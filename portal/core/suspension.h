@@ -8,8 +8,6 @@
 #ifndef PORTAL_CORE_SUSPENSION_H
 #define PORTAL_CORE_SUSPENSION_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct json;

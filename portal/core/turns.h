@@ -7,8 +7,6 @@
 #ifndef PORTAL_CORE_TURNS_H
 #define PORTAL_CORE_TURNS_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 

@@ -12,7 +12,6 @@
 #ifndef PORTAL_CORE_TXN_H
 #define PORTAL_CORE_TXN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/object.h"

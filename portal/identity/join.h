@@ -3,8 +3,6 @@
 #ifndef PORTAL_IDENTITY_JOIN_H
 #define PORTAL_IDENTITY_JOIN_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

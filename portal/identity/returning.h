@@ -4,8 +4,6 @@
 #ifndef PORTAL_IDENTITY_RETURNING_H
 #define PORTAL_IDENTITY_RETURNING_H
 
-#include <stdbool.h>
-
 struct api_identity;
 struct txn;
 

@@ -2,8 +2,6 @@
 #ifndef PORTAL_IDENTITY_REVIEW_H
 #define PORTAL_IDENTITY_REVIEW_H
 
-#include <stdbool.h>
-
 #include "portal/core/txn.h"
 
 struct application;

@@ -7,7 +7,6 @@
 #ifndef PORTAL_KEYS_GRANT_H
 #define PORTAL_KEYS_GRANT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -5,7 +5,6 @@
 #include <openssl/rand.h>
 #include <openssl/rsa.h>
 #include <openssl/x509.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "lib/base/arena.h"

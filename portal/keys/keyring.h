@@ -8,7 +8,6 @@
 #ifndef PORTAL_KEYS_KEYRING_H
 #define PORTAL_KEYS_KEYRING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "portal/keys/signing.h"

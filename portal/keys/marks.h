@@ -14,7 +14,6 @@
 #ifndef PORTAL_KEYS_MARKS_H
 #define PORTAL_KEYS_MARKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -9,7 +9,6 @@
 #ifndef PORTAL_KEYS_REST_H
 #define PORTAL_KEYS_REST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

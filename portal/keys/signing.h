@@ -3,7 +3,6 @@
 #ifndef PORTAL_KEYS_SIGNING_H
 #define PORTAL_KEYS_SIGNING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

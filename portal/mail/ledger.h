@@ -4,7 +4,6 @@
 #ifndef PORTAL_MAIL_LEDGER_H
 #define PORTAL_MAIL_LEDGER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -3,8 +3,6 @@
 #ifndef PORTAL_MAIL_SETTINGS_H
 #define PORTAL_MAIL_SETTINGS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

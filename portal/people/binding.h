@@ -12,8 +12,6 @@
 #ifndef PORTAL_PEOPLE_BINDING_H
 #define PORTAL_PEOPLE_BINDING_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

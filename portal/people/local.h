@@ -3,8 +3,6 @@
 #ifndef PORTAL_PEOPLE_LOCAL_H
 #define PORTAL_PEOPLE_LOCAL_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct txn;

@@ -6,8 +6,6 @@
 #ifndef PORTAL_PEOPLE_OPENID_H
 #define PORTAL_PEOPLE_OPENID_H
 
-#include <stdbool.h>
-
 struct json;
 struct provider;
 struct txn;

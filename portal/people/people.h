@@ -12,7 +12,6 @@
 #ifndef PORTAL_PEOPLE_PEOPLE_H
 #define PORTAL_PEOPLE_PEOPLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -8,8 +8,6 @@
 #ifndef PORTAL_PEOPLE_PERSON_H
 #define PORTAL_PEOPLE_PERSON_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

@@ -8,7 +8,6 @@
 #ifndef PORTAL_PEOPLE_PERSONAL_H
 #define PORTAL_PEOPLE_PERSONAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

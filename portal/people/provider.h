@@ -3,8 +3,6 @@
 #ifndef PORTAL_PEOPLE_PROVIDER_H
 #define PORTAL_PEOPLE_PROVIDER_H
 
-#include <stdbool.h>
-
 #include "lib/api/portal.h"
 #include "lib/base/attr.h"
 #include "portal/core/txn.h"

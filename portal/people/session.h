@@ -8,8 +8,6 @@
 #ifndef PORTAL_PEOPLE_SESSION_H
 #define PORTAL_PEOPLE_SESSION_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct caller;

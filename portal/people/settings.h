@@ -2,8 +2,6 @@
 #ifndef PORTAL_PEOPLE_SETTINGS_H
 #define PORTAL_PEOPLE_SETTINGS_H
 
-#include <stdbool.h>
-
 #include "lib/api/kind.h"
 #include "lib/base/attr.h"
 

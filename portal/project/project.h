@@ -7,7 +7,6 @@
 #ifndef PORTAL_PROJECT_PROJECT_H
 #define PORTAL_PROJECT_PROJECT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

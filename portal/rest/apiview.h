@@ -3,8 +3,6 @@
 #ifndef PORTAL_REST_APIVIEW_H
 #define PORTAL_REST_APIVIEW_H
 
-#include <stdbool.h>
-
 #include "portal/core/catalog.h"
 
 struct arena;

@@ -3,8 +3,6 @@
 #ifndef PORTAL_REST_INTAKE_H
 #define PORTAL_REST_INTAKE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "portal/rest/record.h"
 

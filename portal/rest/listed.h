@@ -3,7 +3,6 @@
 #ifndef PORTAL_REST_LISTED_H
 #define PORTAL_REST_LISTED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/vec.h"

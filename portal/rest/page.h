@@ -5,7 +5,6 @@
 #ifndef PORTAL_REST_PAGE_H
 #define PORTAL_REST_PAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

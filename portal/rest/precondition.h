@@ -6,8 +6,6 @@
 #ifndef PORTAL_REST_PRECONDITION_H
 #define PORTAL_REST_PRECONDITION_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct application;

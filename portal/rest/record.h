@@ -9,8 +9,6 @@
 #ifndef PORTAL_REST_RECORD_H
 #define PORTAL_REST_RECORD_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "portal/core/catalog.h"
 

@@ -9,8 +9,6 @@
 #ifndef PORTAL_REST_SEARCH_H
 #define PORTAL_REST_SEARCH_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

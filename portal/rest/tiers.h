@@ -3,8 +3,6 @@
 #ifndef PORTAL_REST_TIERS_H
 #define PORTAL_REST_TIERS_H
 
-#include <stdbool.h>
-
 #include "lib/api/limit/policies.h"
 
 struct arena;

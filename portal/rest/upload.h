@@ -3,7 +3,6 @@
 #ifndef PORTAL_REST_UPLOAD_H
 #define PORTAL_REST_UPLOAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct txn;

@@ -3,7 +3,6 @@
 #ifndef PORTAL_SERVER_BILLS_H
 #define PORTAL_SERVER_BILLS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

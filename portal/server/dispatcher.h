@@ -3,7 +3,6 @@
 #ifndef PORTAL_SERVER_DISPATCHER_H
 #define PORTAL_SERVER_DISPATCHER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef PORTAL_SERVER_MAILER_H
 #define PORTAL_SERVER_MAILER_H
 
-#include <stdbool.h>
-
 #include "lib/base/clock.h"
 #include "lib/kube/ops.h"
 

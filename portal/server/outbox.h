@@ -5,7 +5,6 @@
 #ifndef PORTAL_SERVER_OUTBOX_H
 #define PORTAL_SERVER_OUTBOX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

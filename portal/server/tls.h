@@ -3,8 +3,6 @@
 #ifndef PORTAL_SERVER_TLS_H
 #define PORTAL_SERVER_TLS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

@@ -4,7 +4,6 @@
 #ifndef PORTAL_SERVER_TOTALS_H
 #define PORTAL_SERVER_TOTALS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/clock.h"

@@ -2,8 +2,6 @@
 #ifndef PORTAL_SITE_API_H
 #define PORTAL_SITE_API_H
 
-#include <stdbool.h>
-
 struct arena;
 struct entry;
 struct json;

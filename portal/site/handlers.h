@@ -2,8 +2,6 @@
 #ifndef PORTAL_SITE_HANDLERS_H
 #define PORTAL_SITE_HANDLERS_H
 
-#include <stdbool.h>
-
 struct txn;
 
 void site_search(struct txn *t); /* search.c */

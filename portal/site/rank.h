@@ -2,7 +2,6 @@
 #ifndef PORTAL_SITE_RANK_H
 #define PORTAL_SITE_RANK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;

@@ -3,7 +3,6 @@
 #ifndef PORTAL_TOKEN_ACCESS_H
 #define PORTAL_TOKEN_ACCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

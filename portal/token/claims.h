@@ -2,7 +2,6 @@
 #ifndef PORTAL_TOKEN_CLAIMS_H
 #define PORTAL_TOKEN_CLAIMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/vec.h"

@@ -4,8 +4,6 @@
 #ifndef PORTAL_TOKEN_CLIENT_H
 #define PORTAL_TOKEN_CLIENT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "portal/core/application.h"
 

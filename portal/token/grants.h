@@ -8,8 +8,6 @@
 #ifndef PORTAL_TOKEN_GRANTS_H
 #define PORTAL_TOKEN_GRANTS_H
 
-#include <stdbool.h>
-
 #include "portal/core/application.h"
 
 struct txn;

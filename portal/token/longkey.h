@@ -7,7 +7,6 @@
 #ifndef PORTAL_TOKEN_LONGKEY_H
 #define PORTAL_TOKEN_LONGKEY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -3,7 +3,6 @@
 #ifndef PORTAL_TOKEN_SOAP_H
 #define PORTAL_TOKEN_SOAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

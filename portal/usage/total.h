@@ -23,7 +23,6 @@
 #ifndef PORTAL_USAGE_TOTAL_H
 #define PORTAL_USAGE_TOTAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

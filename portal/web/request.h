@@ -4,7 +4,6 @@
 #ifndef PORTAL_WEB_REQUEST_H
 #define PORTAL_WEB_REQUEST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

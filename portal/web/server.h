@@ -6,7 +6,6 @@
 #ifndef PORTAL_WEB_SERVER_H
 #define PORTAL_WEB_SERVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

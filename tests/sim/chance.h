@@ -2,7 +2,6 @@
 #ifndef TESTS_SIM_CHANCE_H
 #define TESTS_SIM_CHANCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct chance {

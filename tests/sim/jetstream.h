@@ -6,7 +6,6 @@
 #ifndef TESTS_SIM_JETSTREAM_H
 #define TESTS_SIM_JETSTREAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/vec.h"

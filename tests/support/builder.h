@@ -3,8 +3,6 @@
 #ifndef TESTS_SUPPORT_BUILDER_H
 #define TESTS_SUPPORT_BUILDER_H
 
-#include <stdbool.h>
-
 #include "lib/svc/runtime.h"
 #include "tests/support/memory.h"
 

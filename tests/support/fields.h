@@ -7,8 +7,6 @@
 #ifndef TESTS_SUPPORT_FIELDS_H
 #define TESTS_SUPPORT_FIELDS_H
 
-#include <stdbool.h>
-
 #include "lib/api/kind.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"

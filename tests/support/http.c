@@ -83,7 +83,7 @@ static void answer(int fd, const struct http_step *s)
 	send_all(fd, s->body, strlen(s->body), s->dribble ? 1 : 65536);
 }
 
-NORETURN static void play(int listener, const struct http_step *steps, size_t n)
+[[noreturn]] static void play(int listener, const struct http_step *steps, size_t n)
 {
 	char request[65536];
 	size_t i = 0;

@@ -2,8 +2,6 @@
 #ifndef TESTS_SUPPORT_PING_H
 #define TESTS_SUPPORT_PING_H
 
-#include <stdbool.h>
-
 struct err;
 struct kube;
 

@@ -18,7 +18,7 @@ enum {
 	ROUNDS = 8, /* as the runtime */
 };
 
-static void NORETURN PRINTF_LIKE(1, 2) broken(const char *fmt, ...)
+[[noreturn]] static void PRINTF_LIKE(1, 2) broken(const char *fmt, ...)
 {
 	va_list ap;
 

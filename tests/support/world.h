@@ -7,8 +7,6 @@
 #ifndef TESTS_SUPPORT_WORLD_H
 #define TESTS_SUPPORT_WORLD_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 #include "lib/plan/world.h"
 

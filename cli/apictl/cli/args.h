@@ -11,7 +11,6 @@
 #ifndef CLI_APICTL_CLI_ARGS_H
 #define CLI_APICTL_CLI_ARGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_CLI_CLI_H
 #define CLI_APICTL_CLI_CLI_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

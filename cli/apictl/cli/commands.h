@@ -7,7 +7,6 @@
 #ifndef CLI_APICTL_CLI_COMMANDS_H
 #define CLI_APICTL_CLI_COMMANDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/apictl/cli/args.h"

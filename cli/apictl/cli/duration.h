@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_CLI_DURATION_H
 #define CLI_APICTL_CLI_DURATION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -3,7 +3,6 @@
 #ifndef CLI_APICTL_CLI_LISTING_H
 #define CLI_APICTL_CLI_LISTING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

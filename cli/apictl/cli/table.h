@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_CLI_TABLE_H
 #define CLI_APICTL_CLI_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

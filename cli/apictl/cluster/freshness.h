@@ -8,8 +8,6 @@
 #ifndef CLI_APICTL_CLUSTER_FRESHNESS_H
 #define CLI_APICTL_CLUSTER_FRESHNESS_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"

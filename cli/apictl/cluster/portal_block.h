@@ -3,8 +3,6 @@
 #ifndef CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 #define CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 
-#include <stdbool.h>
-
 #include "cli/apictl/cli/cli.h"
 #include "lib/api/object.h"
 #include "lib/base/attr.h"

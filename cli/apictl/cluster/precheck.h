@@ -5,8 +5,6 @@
 #ifndef CLI_APICTL_CLUSTER_PRECHECK_H
 #define CLI_APICTL_CLUSTER_PRECHECK_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

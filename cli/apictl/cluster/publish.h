@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_CLUSTER_PUBLISH_H
 #define CLI_APICTL_CLUSTER_PUBLISH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/apictl/cli/args.h"

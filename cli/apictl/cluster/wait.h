@@ -2,8 +2,6 @@
 #ifndef CLI_APICTL_CLUSTER_WAIT_H
 #define CLI_APICTL_CLUSTER_WAIT_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct args;

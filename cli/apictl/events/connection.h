@@ -3,7 +3,6 @@
 #ifndef CLI_APICTL_EVENTS_CONNECTION_H
 #define CLI_APICTL_EVENTS_CONNECTION_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "lib/base/attr.h"

@@ -7,8 +7,6 @@
 #ifndef CLI_APICTL_LOCAL_CONFIG_H
 #define CLI_APICTL_LOCAL_CONFIG_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_LOCAL_DOWNLOAD_H
 #define CLI_APICTL_LOCAL_DOWNLOAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_LOCAL_TRUST_H
 #define CLI_APICTL_LOCAL_TRUST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -6,7 +6,6 @@
 #ifndef CLI_APICTL_PORTAL_CLIENT_H
 #define CLI_APICTL_PORTAL_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/apictl/local/config.h"

@@ -2,8 +2,6 @@
 #ifndef CLI_APICTL_PORTAL_LOGIN_H
 #define CLI_APICTL_PORTAL_LOGIN_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct err;

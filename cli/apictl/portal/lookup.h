@@ -2,8 +2,6 @@
 #ifndef CLI_APICTL_PORTAL_LOOKUP_H
 #define CLI_APICTL_PORTAL_LOOKUP_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 

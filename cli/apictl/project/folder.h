@@ -2,8 +2,6 @@
 #ifndef CLI_APICTL_PROJECT_FOLDER_H
 #define CLI_APICTL_PROJECT_FOLDER_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "portal/project/project.h"
 

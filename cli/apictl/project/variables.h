@@ -2,8 +2,6 @@
 #ifndef CLI_APICTL_PROJECT_VARIABLES_H
 #define CLI_APICTL_PROJECT_VARIABLES_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -2,7 +2,6 @@
 #ifndef CLI_APICTL_TOP_CALLS_H
 #define CLI_APICTL_TOP_CALLS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

@@ -2,8 +2,6 @@
 #ifndef CLI_MANIFESTS_DIFF_SECURITY_EDITS_H
 #define CLI_MANIFESTS_DIFF_SECURITY_EDITS_H
 
-#include <stdbool.h>
-
 struct reader;
 struct version;
 

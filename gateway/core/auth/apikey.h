@@ -8,7 +8,6 @@
 #ifndef GATEWAY_CORE_AUTH_APIKEY_H
 #define GATEWAY_CORE_AUTH_APIKEY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #ifndef GATEWAY_CORE_AUTH_BACKEND_JWT_H
 #define GATEWAY_CORE_AUTH_BACKEND_JWT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -14,7 +14,6 @@
 #ifndef GATEWAY_CORE_AUTH_CREDENTIALS_H
 #define GATEWAY_CORE_AUTH_CREDENTIALS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/verdict.h"

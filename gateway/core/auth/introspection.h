@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_AUTH_INTROSPECTION_H
 #define GATEWAY_CORE_AUTH_INTROSPECTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

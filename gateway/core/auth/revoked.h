@@ -10,7 +10,6 @@
 #ifndef GATEWAY_CORE_AUTH_REVOKED_H
 #define GATEWAY_CORE_AUTH_REVOKED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

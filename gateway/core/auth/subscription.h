@@ -3,8 +3,6 @@
 #ifndef GATEWAY_CORE_AUTH_SUBSCRIPTION_H
 #define GATEWAY_CORE_AUTH_SUBSCRIPTION_H
 
-#include <stdbool.h>
-
 #include "gateway/core/refusal.h"
 
 struct decision;

@@ -10,7 +10,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_CONTRACT_H
 #define GATEWAY_CORE_CONTRACT_CONTRACT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -15,8 +15,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_ENDPOINT_H
 #define GATEWAY_CORE_CONTRACT_ENDPOINT_H
 
-#include <stdbool.h>
-
 #include "gateway/core/contract/contract.h"
 #include "lib/base/attr.h"
 

@@ -83,8 +83,8 @@ static bool contract_has_limits(const void *c)
 	return ((const struct contract *)c)->limits.given;
 }
 
-_Static_assert(offsetof(struct contract_script, text) == 0, "a script is read as a text");
-_Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
+static_assert(offsetof(struct contract_script, text) == 0, "a script is read as a text");
+static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 
 /* clang-format off */
 /* NOLINTBEGIN(bugprone-macro-parentheses,bugprone-sizeof-expression): arguments name members */

@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_LIMITS_H
 #define GATEWAY_CORE_CONTRACT_LIMITS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_OFFER_H
 #define GATEWAY_CORE_CONTRACT_OFFER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_SCRIPT_H
 #define GATEWAY_CORE_CONTRACT_SCRIPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

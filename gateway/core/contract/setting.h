@@ -3,7 +3,6 @@
 #ifndef GATEWAY_CORE_CONTRACT_SETTING_H
 #define GATEWAY_CORE_CONTRACT_SETTING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

@@ -12,8 +12,6 @@
 #ifndef GATEWAY_CORE_HTTP_MEMBERS_H
 #define GATEWAY_CORE_HTTP_MEMBERS_H
 
-#include <stdbool.h>
-
 #include "lib/base/span.h"
 #include "lib/base/vec.h"
 

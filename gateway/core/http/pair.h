@@ -2,7 +2,6 @@
 #ifndef GATEWAY_CORE_HTTP_PAIR_H
 #define GATEWAY_CORE_HTTP_PAIR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

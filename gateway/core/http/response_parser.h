@@ -3,7 +3,6 @@
 #ifndef GATEWAY_CORE_HTTP_RESPONSE_PARSER_H
 #define GATEWAY_CORE_HTTP_RESPONSE_PARSER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/verdict.h"

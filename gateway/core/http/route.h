@@ -23,7 +23,6 @@
 #ifndef GATEWAY_CORE_HTTP_ROUTE_H
 #define GATEWAY_CORE_HTTP_ROUTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/http/target.h"

@@ -5,7 +5,6 @@
 #ifndef GATEWAY_CORE_HTTP_SEGMENT_H
 #define GATEWAY_CORE_HTTP_SEGMENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

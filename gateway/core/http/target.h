@@ -2,8 +2,6 @@
 #ifndef GATEWAY_CORE_HTTP_TARGET_H
 #define GATEWAY_CORE_HTTP_TARGET_H
 
-#include <stdbool.h>
-
 #include "lib/base/span.h"
 
 struct arena;

@@ -3,8 +3,6 @@
 #ifndef GATEWAY_CORE_LIMIT_CONDITION_H
 #define GATEWAY_CORE_LIMIT_CONDITION_H
 
-#include <stdbool.h>
-
 #include "gateway/core/contract/limits.h"
 #include "gateway/core/verdict.h"
 

@@ -148,7 +148,7 @@ static const struct cost_member {
 	{ SCOPE_DELTA, "role", .role = ROLE_LABEL },
 };
 
-_Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
+static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
 
 /* The bits of cost_json.event. An event without the first two counts as output. */
 enum {

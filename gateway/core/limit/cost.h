@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_LIMIT_COST_H
 #define GATEWAY_CORE_LIMIT_COST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/core/limit/text_size.h"

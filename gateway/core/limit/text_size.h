@@ -6,7 +6,6 @@
 #ifndef GATEWAY_CORE_LIMIT_TEXT_SIZE_H
 #define GATEWAY_CORE_LIMIT_TEXT_SIZE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

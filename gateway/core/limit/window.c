@@ -1,6 +1,5 @@
 #include "gateway/core/limit/window.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "gateway/core/limit/directory.h"

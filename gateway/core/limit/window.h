@@ -15,7 +15,6 @@
 #ifndef GATEWAY_CORE_LIMIT_WINDOW_H
 #define GATEWAY_CORE_LIMIT_WINDOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

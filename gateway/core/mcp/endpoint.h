@@ -7,8 +7,6 @@
 #ifndef GATEWAY_CORE_MCP_ENDPOINT_H
 #define GATEWAY_CORE_MCP_ENDPOINT_H
 
-#include <stdbool.h>
-
 struct decision;
 
 /* Handles a request for an MCP endpoint or its metadata, sets the verdict and returns true. Returns

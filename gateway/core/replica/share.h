@@ -36,7 +36,6 @@
 #ifndef GATEWAY_CORE_REPLICA_SHARE_H
 #define GATEWAY_CORE_REPLICA_SHARE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

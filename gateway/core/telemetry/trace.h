@@ -11,7 +11,6 @@
 #ifndef GATEWAY_CORE_TELEMETRY_TRACE_H
 #define GATEWAY_CORE_TELEMETRY_TRACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/core/contract/contract.h"

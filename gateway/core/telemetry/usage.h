@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_TELEMETRY_USAGE_H
 #define GATEWAY_CORE_TELEMETRY_USAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

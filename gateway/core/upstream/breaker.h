@@ -8,7 +8,6 @@
 #ifndef GATEWAY_CORE_UPSTREAM_BREAKER_H
 #define GATEWAY_CORE_UPSTREAM_BREAKER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/core/contract/contract.h"

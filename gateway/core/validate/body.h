@@ -6,7 +6,6 @@
 #ifndef GATEWAY_CORE_VALIDATE_BODY_H
 #define GATEWAY_CORE_VALIDATE_BODY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_VALIDATE_DECODER_H
 #define GATEWAY_CORE_VALIDATE_DECODER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/core/http/pair.h"

@@ -2,7 +2,6 @@
 #ifndef GATEWAY_CORE_VALIDATE_MEDIA_H
 #define GATEWAY_CORE_VALIDATE_MEDIA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/validate/style.h"

@@ -5,7 +5,6 @@
 #ifndef GATEWAY_CORE_VALIDATE_PARAMETER_H
 #define GATEWAY_CORE_VALIDATE_PARAMETER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

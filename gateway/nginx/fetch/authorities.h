@@ -7,7 +7,6 @@
 #define GATEWAY_NGINX_FETCH_AUTHORITIES_H
 
 #include <openssl/types.h>
-#include <stdbool.h>
 
 /* Returns an empty store, which X509_STORE_free releases together with its CAs. */
 X509_STORE *authorities_new(void);

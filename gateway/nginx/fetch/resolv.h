@@ -8,7 +8,6 @@
 #ifndef GATEWAY_NGINX_FETCH_RESOLV_H
 #define GATEWAY_NGINX_FETCH_RESOLV_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

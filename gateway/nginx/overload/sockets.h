@@ -3,8 +3,6 @@
 #ifndef GATEWAY_NGINX_OVERLOAD_SOCKETS_H
 #define GATEWAY_NGINX_OVERLOAD_SOCKETS_H
 
-#include <stdbool.h>
-
 /* Limits the data that waits to be sent. Connections inherit this from a listening socket. */
 void socket_limit_unsent(int fd, bool is_outgoing);
 

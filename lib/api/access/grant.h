@@ -2,8 +2,6 @@
 #ifndef LIB_API_ACCESS_GRANT_H
 #define LIB_API_ACCESS_GRANT_H
 
-#include <stdbool.h>
-
 #include "lib/api/object.h"
 
 struct json;

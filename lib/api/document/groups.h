@@ -2,8 +2,6 @@
 #ifndef LIB_API_DOCUMENT_GROUPS_H
 #define LIB_API_DOCUMENT_GROUPS_H
 
-#include <stdbool.h>
-
 struct arena;
 struct json;
 

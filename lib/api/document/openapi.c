@@ -1,7 +1,5 @@
 #include "lib/api/document/openapi.h"
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -3,8 +3,6 @@
 #ifndef LIB_API_DOCUMENT_OUTLINE_H
 #define LIB_API_DOCUMENT_OUTLINE_H
 
-#include <stdbool.h>
-
 #include "lib/base/vec.h"
 
 struct arena;

@@ -4,7 +4,6 @@
 #ifndef LIB_API_LIMIT_POLICIES_H
 #define LIB_API_LIMIT_POLICIES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/api/limit/policy.h"

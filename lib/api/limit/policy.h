@@ -2,7 +2,6 @@
 #ifndef LIB_API_LIMIT_POLICY_H
 #define LIB_API_LIMIT_POLICY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef PORTAL_REST_APPLICATION_APPVIEW_H
 #define PORTAL_REST_APPLICATION_APPVIEW_H
 
-#include <stdbool.h>
-
 #include "portal/core/application.h"
 
 struct entry;

@@ -8,8 +8,6 @@
 #ifndef PORTAL_REST_APPLICATION_BLOCKED_OWNERS_H
 #define PORTAL_REST_APPLICATION_BLOCKED_OWNERS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct application;

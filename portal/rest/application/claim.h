@@ -10,8 +10,6 @@
 #ifndef PORTAL_REST_APPLICATION_CLAIM_H
 #define PORTAL_REST_APPLICATION_CLAIM_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct application;

@@ -2,8 +2,6 @@
 #ifndef PORTAL_REST_APPLICATION_DELETION_H
 #define PORTAL_REST_APPLICATION_DELETION_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct application;

@@ -9,7 +9,6 @@
 #ifndef PORTAL_REST_APPLICATION_OWNED_H
 #define PORTAL_REST_APPLICATION_OWNED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"

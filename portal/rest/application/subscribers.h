@@ -3,8 +3,6 @@
 #ifndef PORTAL_REST_APPLICATION_SUBSCRIBERS_H
 #define PORTAL_REST_APPLICATION_SUBSCRIBERS_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 

@@ -3,8 +3,6 @@
 #ifndef PORTAL_TOKEN_OAUTH_INQUIRER_H
 #define PORTAL_TOKEN_OAUTH_INQUIRER_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct txn;

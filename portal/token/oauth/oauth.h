@@ -3,8 +3,6 @@
 #ifndef PORTAL_TOKEN_OAUTH_OAUTH_H
 #define PORTAL_TOKEN_OAUTH_OAUTH_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 #include "portal/core/application.h"
 

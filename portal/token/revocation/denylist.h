@@ -6,7 +6,6 @@
 #ifndef PORTAL_TOKEN_REVOCATION_DENYLIST_H
 #define PORTAL_TOKEN_REVOCATION_DENYLIST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/attr.h"

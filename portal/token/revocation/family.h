@@ -12,7 +12,6 @@
 #ifndef PORTAL_TOKEN_REVOCATION_FAMILY_H
 #define PORTAL_TOKEN_REVOCATION_FAMILY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "portal/core/application.h"

@@ -7,8 +7,6 @@
 #ifndef PORTAL_TOKEN_REVOCATION_LIVE_H
 #define PORTAL_TOKEN_REVOCATION_LIVE_H
 
-#include <stdbool.h>
-
 #include "lib/base/attr.h"
 
 struct arena;

@@ -26,7 +26,7 @@ typedef const struct json *command_fn(
 	struct installation *in, struct arena *a, const struct json *args);
 
 /* Ends the process with a message, because the history cannot continue. */
-_Noreturn void installation_fail(const char *what, const char *why);
+[[noreturn]] void installation_fail(const char *what, const char *why);
 
 static inline int64_t installation_now_s(const struct installation *in)
 {

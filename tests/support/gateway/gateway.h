@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPPORT_GATEWAY_GATEWAY_H
 #define TESTS_SUPPORT_GATEWAY_GATEWAY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef TESTS_SUPPORT_GATEWAY_REPLICAS_H
 #define TESTS_SUPPORT_GATEWAY_REPLICAS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef GATEWAY_CORE_AUTH_JWT_JWKS_H
 #define GATEWAY_CORE_AUTH_JWT_JWKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/auth/jwt/token.h"

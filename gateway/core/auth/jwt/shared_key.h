@@ -6,7 +6,6 @@
 #ifndef GATEWAY_CORE_AUTH_JWT_SHARED_KEY_H
 #define GATEWAY_CORE_AUTH_JWT_SHARED_KEY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/span.h"

@@ -7,7 +7,6 @@
 #ifndef GATEWAY_CORE_AUTH_JWT_SIGNATURE_H
 #define GATEWAY_CORE_AUTH_JWT_SIGNATURE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "gateway/core/verdict.h"

@@ -23,7 +23,6 @@
 #ifndef GATEWAY_CORE_AUTH_LIVE_FORMAT_H
 #define GATEWAY_CORE_AUTH_LIVE_FORMAT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/span.h"

@@ -67,7 +67,7 @@ static void client_serve(int fd)
 	SSL_free(session);
 }
 
-static _Noreturn void server_run(int listener, bool ignores_first_handshake)
+[[noreturn]] static void server_run(int listener, bool ignores_first_handshake)
 {
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (ignores_first_handshake)
