@@ -150,7 +150,7 @@ $B/bin/gateway-local: $(call obj,$(call below,cli/gateway-local,*.c) gateway/lau
 
 # ---- tests: tests/unit mirrors the tree ----
 # One program has all test files of a kind; each file runs in a process of its own (tests/runner.c).
-LINK_TEST := $(CC) $(ALL_LDFLAGS) $(if $(shell command -v mold),-fuse-ld=mold -Wl$(comma)--no-fork)
+LINK_TEST := $(CC) $(ALL_LDFLAGS)
 TEST_CFLAGS := -Wno-conversion -Wno-missing-prototypes $(call pc,cmocka)
 UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c

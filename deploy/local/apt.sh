@@ -17,7 +17,7 @@ operator=(
 	iproute2 util-linux procps openssl jq zstd git
 )
 cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static)
-tests=(mold libcmocka-dev lua5.4)
+tests=(libcmocka-dev lua5.4)
 development=(
 	clang-22 clang-tidy-22 llvm-22 libclang-rt-22-dev clang-format shellcheck
 	libcjose-dev libjansson-dev valgrind time wrk nghttp2-client libnghttp2-dev

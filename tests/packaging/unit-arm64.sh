@@ -4,7 +4,6 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # The default CPU of qemu has pointer authentication, whose emulation makes the tests four times slower.
 export QEMU_CPU=cortex-a72
-# shellcheck disable=SC2016 # make expands them. The cross compiler has no mold.
-deploy/dist/compile.sh arm64 --keep-going unit golden LINK_TEST='$(CC) $(ALL_LDFLAGS)' EMULATOR='qemu-aarch64-static -L build/arm64/debian'
+deploy/dist/compile.sh arm64 --keep-going unit golden EMULATOR='qemu-aarch64-static -L build/arm64/debian'
 cat build/arm64/release/tests/golden/*.log
 find build/arm64/release/tests/unit -name '*.log' -exec cat {} +
