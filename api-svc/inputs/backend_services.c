@@ -236,15 +236,6 @@ void backend_services_need_host(const struct inputs *in, const char *host, struc
 		service_need(in, h.ref, n);
 }
 
-bool backend_services_have(const struct inputs *in, const char *host)
-{
-	struct service_host h;
-
-	return host_parse(in, host, &h) &&
-	       (!h.may_be_external || backend_find(in, h.ref) ||
-		       world_get(in->world, KIND_SERVICE, h.ref.ns, h.ref.name));
-}
-
 bool backend_services_may_be_proxy(const struct inputs *in, const char *host)
 {
 	struct service_host h;

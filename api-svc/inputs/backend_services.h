@@ -27,9 +27,6 @@ void backend_services_need(const struct inputs *in, struct needs *n);
 /* Asks for the Service that a host in lower case names, if any. */
 void backend_services_need_host(const struct inputs *in, const char *host, struct needs *n);
 
-/* Returns whether such a host is the name of a Service, and not a public domain. */
-bool backend_services_have(const struct inputs *in, const char *host);
-
 /* Returns whether such a host may lead to a server that is shared with other applications: a host
  * alias, an ExternalName Service, a Service of Knative, or a Service that cannot be read. */
 bool backend_services_may_be_proxy(const struct inputs *in, const char *host);

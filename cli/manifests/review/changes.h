@@ -1,5 +1,6 @@
 /* Finds the calls that the previous release handles differently, although the object is valid and
- * causes no warning. Each finder reports with review_change. */
+ * causes no warning. Each finder has its own file, and reports with review_change.
+ * tests/support/review.h shows how to test one. Delete the finders when the next version begins. */
 #ifndef CLI_MANIFESTS_REVIEW_CHANGES_H
 #define CLI_MANIFESTS_REVIEW_CHANGES_H
 

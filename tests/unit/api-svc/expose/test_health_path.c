@@ -1,7 +1,6 @@
 /* An API gets /health only where no probe calls that path. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
-#include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -58,34 +57,6 @@ static void the_gateway_keeps_health_where_others_may_probe_it(void **state UNUS
 	}
 }
 
-static void the_check_lists_an_api_that_newly_gets_health(void **state UNUSED)
-{
-	static const struct {
-		const char *spec;
-		bool is_listed;
-	} cases[] = {
-		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}]}", true },
-		{ "{'routes':[{'path':'/*','undocumented':true}]}", false },
-		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}],'basePath':'/shop'}",
-			false },
-		{ "{'routes':[{'path':'/*','open':true,'undocumented':true}],'ingressHostname':'shop.example'}",
-			false },
-		{ ROUTE, false },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = at_root(served_new(a));
-
-		served_spec(s, cases[i].spec);
-		served_settle(s);
-		if (cases[i].is_listed)
-			review_assert_has(s, "route /*: the API will get the calls for /health");
-		else
-			review_assert_lacks(s, "calls for /health");
-	}
-}
-
 static void a_guarded_route_does_not_get_health(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -102,7 +73,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_route_takes_health_in_place),
 		cmocka_unit_test(the_gateway_keeps_health_where_others_may_probe_it),
-		cmocka_unit_test(the_check_lists_an_api_that_newly_gets_health),
 		cmocka_unit_test(a_guarded_route_does_not_get_health),
 	};
 

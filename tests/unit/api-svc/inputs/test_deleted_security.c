@@ -7,7 +7,6 @@
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/world.h"
-#include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -190,20 +189,6 @@ static void the_largest_lists_are_closed_if_the_secret_cannot_hold_all(void **st
 			file_has(s, arena_printf(a, "s%d", i), SECURITY_DENY_TOO_LARGE), i == 5);
 }
 
-static void check_lists_an_api_that_runs_on_a_deleted_security(void **state UNUSED)
-{
-	for (int is_member = 0; is_member < 2; is_member++) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *s = api_protected(a, is_member);
-
-		review_assert_lacks(s, "deleted Security");
-		memory_delete(&s->memory, KIND_SECRET, "shop", "login-security");
-		memory_delete(&s->memory, KIND_SECRET, "shop", "keys-security");
-		review_assert_has(s, "deleted Security \"login\"");
-		review_assert_has(s, "deleted Security \"keys\"");
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -213,7 +198,6 @@ int main(void)
 		cmocka_unit_test(a_teams_default_is_never_replaced_by_the_installations),
 		cmocka_unit_test(removing_the_operator_closes_nothing),
 		cmocka_unit_test(the_largest_lists_are_closed_if_the_secret_cannot_hold_all),
-		cmocka_unit_test(check_lists_an_api_that_runs_on_a_deleted_security),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,10 +1,9 @@
-/* Which backends the pods are told to send their own Host, and what `check -A` says of the rest. */
+/* Which backends the pods are told to send their own Host. */
 #include "api-svc/names.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -96,7 +95,6 @@ static void a_cluster_with_istio_lists_all_backends(void **state UNUSED)
 	route_to(s, "http://web", "");
 	served_settle(s);
 	assert_listed(s, "*");
-	review_assert_lacks(s, "preserveHost");
 }
 
 static void shared_pods_learn_of_istio_and_a_member_of_its_own_backends(void **state UNUSED)
@@ -114,36 +112,6 @@ static void shared_pods_learn_of_istio_and_a_member_of_its_own_backends(void **s
 		"{\"" VARIABLE "\":\"saas\"}");
 }
 
-static void the_check_lists_a_route_until_it_decides_on_its_host(void **state UNUSED)
-{
-	static const char *const unchanged[][2] = {
-		{ "http://web", "'preserveHost':false," },
-		{ "http://web", "'preserveHost':true," },
-		{ "http://web", "'backendPath':'/*'," },
-		{ "http://web/app", "" },
-		{ "https://web", "" },
-		{ "http://saas", "" },
-		{ "http://example.com", "" },
-	};
-	static const char *const changed[] = { "web", "web.shop", "localhost:11434" };
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = without_istio(served_new(a));
-
-	for (size_t i = 0; i < ARRAY_LEN(changed); i++) {
-		route_to(s, arena_printf(a, "http://%s", changed[i]), "");
-		served_settle(s);
-		review_assert_has(s,
-			arena_printf(a,
-				"route /web/*: the backend will get the caller's Host instead of %s;",
-				changed[i]));
-	}
-	for (size_t i = 0; i < ARRAY_LEN(unchanged); i++) {
-		route_to(s, unchanged[i][0], unchanged[i][1]);
-		served_settle(s);
-		review_assert_lacks(s, "caller's Host");
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -153,7 +121,6 @@ int main(void)
 		cmocka_unit_test(a_service_that_may_not_be_read_is_listed),
 		cmocka_unit_test(a_cluster_with_istio_lists_all_backends),
 		cmocka_unit_test(shared_pods_learn_of_istio_and_a_member_of_its_own_backends),
-		cmocka_unit_test(the_check_lists_a_route_until_it_decides_on_its_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

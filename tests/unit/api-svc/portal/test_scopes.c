@@ -1,9 +1,8 @@
-/* spec.portal.scopeGroups, and what `apictl check -A` says about the portal's defaults. */
+/* spec.portal.scopeGroups. */
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -68,56 +67,6 @@ static void a_scope_gets_its_groups_without_a_rollout(void **state UNUSED)
 	}
 }
 
-static void people_put(struct served *s, const char *entries)
-{
-	memory_delete(&s->memory, KIND_CONFIG_MAP, "wso2", "portal-people");
-	memory_put(&s->memory,
-		arena_printf(s->arena,
-			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},'data':{%s}}",
-			entries));
-}
-
-static void check_lists_a_scope_until_it_has_groups_or_the_portal_has_the_setting(
-	void **state UNUSED)
-{
-	static const char finding[] = "API shop/store: spec.portal.scopeGroups: the portal grants "
-				      "the scopes [\"admin\"] only";
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = guarded(a, false);
-
-	document_put(s, "scopes: {default: Free, read: Listed}, x-scopes-bindings: {read: [it]}");
-	sharing_settle(s);
-	review_assert_has(s, finding);
-	edit(s, "{'basePath':'no slash'}");
-	review_assert_has(s, finding);
-	edit(s, "{'basePath':'/t'}");
-	people_put(s, "'unlistedScopeGroups':'*'");
-	review_assert_lacks(s, "the portal grants");
-	people_put(s, "");
-	review_assert_has(s, finding);
-	edit(s, FOR_HR);
-	review_assert_lacks(s, "the portal grants");
-	edit(s, "{'portal':null}");
-	served_configure(s, "portal", "{'issuer':'another','statusNamespace':'wso2'}");
-	sharing_settle(s);
-	review_assert_lacks(s, "the portal grants");
-}
-
-static void check_lists_a_provider_until_the_default_role_is_chosen(void **state UNUSED)
-{
-	static const char *const decided[] = { "", "'issuer':'i','defaultRole':'subscriber'",
-		"'issuer':'i','defaultRole':'none'", "'issuer':'i','subscribers':'staff'" };
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = guarded(a, false);
-
-	people_put(s, "'issuer':'i','publishers':'makers'");
-	review_assert_has(s, "ConfigMap wso2/portal-people: defaultRole");
-	for (size_t i = 0; i < ARRAY_LEN(decided); i++) {
-		people_put(s, decided[i]);
-		review_assert_lacks(s, "defaultRole");
-	}
-}
-
 static void an_unknown_scope_is_refused_while_the_others_are_restricted(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -177,9 +126,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_scope_gets_its_groups_without_a_rollout),
-		cmocka_unit_test(
-			check_lists_a_scope_until_it_has_groups_or_the_portal_has_the_setting),
-		cmocka_unit_test(check_lists_a_provider_until_the_default_role_is_chosen),
 		cmocka_unit_test(an_unknown_scope_is_refused_while_the_others_are_restricted),
 		cmocka_unit_test(a_conflict_with_the_document_is_refused_and_admits_nobody),
 		cmocka_unit_test(a_release_that_adds_a_restricted_scope_can_be_rolled_back),
