@@ -2,6 +2,6 @@
 #ifndef LIB_BASE_VERSION_H
 #define LIB_BASE_VERSION_H
 
-#define APIM_VERSION "0.10.0"
+#define APIM_VERSION "0.11.0"
 
 #endif
