@@ -145,7 +145,7 @@ plan_make() { # [NAMESPACE...]
 definitions_restore() {
 	query '.restore.definitions[]?' "$tmp/backup" >"$tmp/definitions"
 	if [[ ! -s $tmp/definitions ]]; then
-		echo "warning: this backup has no field managers, rollbacks or holders of base paths; see docs/how-to/upgrade.md" >&2
+		echo "warning: this backup has no field managers, rollbacks or holders of base paths; see CHANGELOG.md#upgrade-from-050" >&2
 		kubectl create --dry-run=client --validate=false -f "$here/crds" -o json |
 			query 'join_helm_release($all)' --slurpfile all "$tmp/all" >"$tmp/definitions"
 	fi

@@ -1,4 +1,4 @@
-# For an overlay that upgrades from 0.1.0 and keeps its builds without root: see docs/how-to/upgrade.md.
+# For an overlay that upgrades from 0.1.0 and keeps its builds without root: see CHANGELOG.md#upgrade-from-010.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
