@@ -4,4 +4,7 @@
 
 #define APIM_VERSION "0.11.0"
 
+/* The only release from which running gateways can be upgraded to this version. */
+#define APIM_PREVIOUS_VERSION "0.10.0"
+
 #endif

@@ -1,5 +1,7 @@
 #include "cli/manifests/review/review.h"
 
+#include <string.h>
+
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
@@ -66,6 +68,22 @@ static void service_result_report(void *arg, const struct plan *p)
 	changes_of_security(r, &s);
 }
 
+/* Reports an operator whose gateways must not run beside this version. Releases before 0.10.0 do
+ * not state their version. */
+static void version_review(const struct review *r, const struct json *status)
+{
+	const char *version = json_get_str(json_get(status, "data"), CONF_STATUS_VERSION);
+	struct review of_status = *r;
+
+	of_status.object.name = CONF_STATUS;
+	if (status && (!version || strverscmp(version, APIM_PREVIOUS_VERSION) < 0))
+		review_add(&of_status, TOOLKIT_ERROR, "UpgradeNotSupported",
+			"the operator is older than " APIM_PREVIOUS_VERSION
+			", so its gateways would check less during an upgrade to " APIM_VERSION
+			"; upgrade to " APIM_PREVIOUS_VERSION
+			" first, with the apictl of that version (docs/how-to/upgrade.md#older-installations)");
+}
+
 void review_installation(struct arena *a, struct cluster *c, struct toolkit_diagnostics *ret)
 {
 	struct review r = { .cluster = c,
@@ -77,6 +95,7 @@ void review_installation(struct arena *a, struct cluster *c, struct toolkit_diag
 
 	c->runs_this_version =
 		str_eq(json_get_str(json_get(status, "data"), CONF_STATUS_VERSION), APIM_VERSION);
+	version_review(&r, status);
 	if (!c->runs_this_version)
 		changes_of_installation(&r);
 	cluster_run_services(c, service_result_report, &r);
