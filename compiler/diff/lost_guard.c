@@ -2,9 +2,9 @@
 #include "compiler/diff/lost_guard.h"
 
 #include "compiler/document/openapi.h"
-#include "compiler/lint/guard_pair.h"
-#include "compiler/lint/security_order.h"
-#include "compiler/route/undocumented.h"
+#include "compiler/guard/pair.h"
+#include "compiler/guard/security_order.h"
+#include "compiler/guard/undocumented.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"

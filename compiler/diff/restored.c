@@ -1,7 +1,7 @@
 #include "compiler/diff/restored.h"
 
 #include "compiler/diff/release.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "compiler/diff/release.h"
-#include "compiler/lint/guard_pair.h"
-#include "compiler/route/undocumented.h"
+#include "compiler/guard/pair.h"
+#include "compiler/guard/undocumented.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"

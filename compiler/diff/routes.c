@@ -1,10 +1,10 @@
 /* An "heir" is an operation of the new version that gets calls of a removed one. */
 #include "compiler/diff/routes.h"
 
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/fall.h"
+#include "compiler/guard/pair.h"
+#include "compiler/guard/undocumented.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/put.h"
-#include "compiler/route/undocumented.h"
 #include "gateway/core/http/route.h"
 
 bool diff_path_gets_calls(struct diff *d, struct model *m, const struct model_path *path,

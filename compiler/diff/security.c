@@ -5,8 +5,8 @@
 #include "compiler/diff/security.h"
 
 #include "compiler/compile/requirement.h"
-#include "compiler/lint/guard_table.h"
-#include "compiler/lint/security_order.h"
+#include "compiler/guard/security_order.h"
+#include "compiler/guard/table.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/reference.h"
 #include "compiler/setting/respond.h"

@@ -4,8 +4,8 @@
 
 #include "compiler/document/inherit.h"
 #include "compiler/document/paths.h"
+#include "compiler/guard/fall.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/put.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/http/route.h"

@@ -2,14 +2,15 @@
 
 #include <ctype.h>
 
-#include "compiler/document/binding.h"
 #include "compiler/document/carve.h"
 #include "compiler/document/key_locations.h"
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
+#include "compiler/guard/binding.h"
+#include "compiler/guard/sources.h"
+#include "compiler/guard/undocumented.h"
 #include "compiler/lint/dropped_backends.h"
 #include "compiler/lint/grpc.h"
-#include "compiler/lint/guards.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
 #include "compiler/mcp/tools.h"
@@ -22,7 +23,6 @@
 #include "compiler/openapi/transport.h"
 #include "compiler/overlay/removed.h"
 #include "compiler/policy/apply.h"
-#include "compiler/route/undocumented.h"
 #include "compiler/setting/access.h"
 #include "compiler/setting/affinity.h"
 #include "compiler/setting/authorization.h"

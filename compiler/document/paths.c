@@ -1,9 +1,9 @@
 #include "compiler/document/paths.h"
 
-#include "compiler/document/head.h"
 #include "compiler/document/inherit.h"
 #include "compiler/document/join.h"
 #include "compiler/extension.h"
+#include "compiler/guard/head.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
 #include "compiler/openapi/endpoint.h"

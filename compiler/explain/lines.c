@@ -5,7 +5,7 @@
  * the contract. */
 #include "compiler/explain/lines.h"
 
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
 #include "compiler/setting/backends.h"

@@ -1,6 +1,6 @@
 #include "compiler/lint/obstacle.h"
 
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
@@ -88,7 +88,7 @@ static bool use_states_exception(const struct rule_use *use)
 }
 
 /* Returns whether the value, or that member of it, may state the exception from another rule that
- * lint/guard_pair.h asks for. */
+ * guard/pair.h asks for. */
 static bool use_avoids_bypass(const struct rule_use *use, const char *member)
 {
 	vec_foreach (const struct model_rule *, other, &use->m->rules)

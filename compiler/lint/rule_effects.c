@@ -2,7 +2,7 @@
  * rules, in the same order. The settings of a route count as a rule. */
 #include "compiler/lint/rule_effects.h"
 
-#include "compiler/lint/guards.h"
+#include "compiler/guard/sources.h"
 #include "compiler/lint/obstacle.h"
 #include "compiler/openapi/template.h"
 #include "lib/base/arena.h"

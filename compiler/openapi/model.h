@@ -140,7 +140,7 @@ struct model_route {
 	const char *template;	/* decoded */
 	unsigned int methods;	/* without HEAD, and without those of another route for this path */
 	bool lists_methods;
-	bool takes_undocumented; /* see compiler/route/undocumented.h */
+	bool takes_undocumented; /* see compiler/guard/undocumented.h */
 	bool has_last_slash;
 };
 

@@ -1,4 +1,4 @@
-/* The setting `backendPath` of an operation. compile/rivals.h keeps it from bypassing guards. */
+/* The setting `backendPath` of an operation. guard/rivals.h keeps it from bypassing guards. */
 #ifndef COMPILER_SETTING_BACKEND_PATH_H
 #define COMPILER_SETTING_BACKEND_PATH_H
 

@@ -21,7 +21,7 @@ enum extension_level {
 
 /* Flags for setting_row.levels, above the three bits of enum extension_level. */
 enum {
-	/* Each entry of the value protects the API: see lint/guards.h. */
+	/* Each entry of the value protects the API: see guard/sources.h. */
 	SETTING_HAS_GUARDS = 1 << 3,
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
@@ -143,7 +143,7 @@ struct setting_row {
 	void (*yield_to_backend)(
 		struct contract_operation *op, const struct contract_endpoint *backend);
 
-	/* ---- lost guards (lint/guards.h) ---- */
+	/* ---- lost guards (guard/sources.h) ---- */
 
 	/* Returns whether the value keeps callers or their headers from the backend. It is an error
 	 * if such a value is misspelt, is misplaced, or misses some of the calls of its rule. */

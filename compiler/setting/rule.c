@@ -392,7 +392,7 @@ static const char *prefix_text(const struct model_rule *rule)
 static struct json *match_resolve(struct arena *a, const struct vec *models, size_t i)
 {
 	const struct model_rule *first = ((const struct model *)models->at[0])->rules.at[i];
-	/* route/prefix.h needs the prefix after the backends are resolved. */
+	/* guard/prefix.h needs the prefix after the backends are resolved. */
 	struct json *match = first->prefix ? json_format(a, "{'prefix':%s,'optional':%b}",
 						     prefix_text(first), first->is_optional)
 					   : json_object(a);

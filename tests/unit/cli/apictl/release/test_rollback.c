@@ -1,6 +1,6 @@
 /* `apictl rollback` with api-svc, which reconciles whenever the command pauses. */
 #include "cli/apictl/cli/commands.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

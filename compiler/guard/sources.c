@@ -1,7 +1,7 @@
-#include "compiler/lint/guards.h"
+#include "compiler/guard/sources.h"
 
-#include "compiler/lint/guard_table.h"
-#include "compiler/lint/security_order.h"
+#include "compiler/guard/security_order.h"
+#include "compiler/guard/table.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/http/source_ranges.h"

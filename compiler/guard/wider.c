@@ -1,6 +1,6 @@
-#include "compiler/route/wider.h"
+#include "compiler/guard/wider.h"
 
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/pair.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"

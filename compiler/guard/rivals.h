@@ -1,8 +1,8 @@
 /* Keeps `backendPath`, and a path in an operation's backends, from bypassing guards (ADR 187). A
  * rival of an operation is a hidden or stricter one whose path at the backend it reaches with some
  * values of its parameters. */
-#ifndef COMPILER_COMPILE_RIVALS_H
-#define COMPILER_COMPILE_RIVALS_H
+#ifndef COMPILER_GUARD_RIVALS_H
+#define COMPILER_GUARD_RIVALS_H
 
 #include "compiler/openapi/model.h"
 

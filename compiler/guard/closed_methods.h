@@ -1,6 +1,6 @@
 /* Tells the author of a route which methods it takes away from a wider route. */
-#ifndef COMPILER_ROUTE_CLOSED_METHODS_H
-#define COMPILER_ROUTE_CLOSED_METHODS_H
+#ifndef COMPILER_GUARD_CLOSED_METHODS_H
+#define COMPILER_GUARD_CLOSED_METHODS_H
 
 #include "compiler/openapi/path_index.h"
 

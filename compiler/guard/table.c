@@ -1,6 +1,6 @@
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 
-#include "compiler/lint/security_order.h"
+#include "compiler/guard/security_order.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rate_limits.h"

@@ -1,4 +1,4 @@
-#include "compiler/route/last_slash.h"
+#include "compiler/openapi/last_slash.h"
 
 #include <string.h>
 

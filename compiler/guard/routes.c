@@ -1,13 +1,13 @@
-/* Lists the pairs of paths of which one takes calls of the other, for lint/guard_pair.h. Routes
+/* Lists the pairs of paths of which one takes calls of the other, for guard/pair.h. Routes
  * inherit nothing from each other, so a narrower route must repeat the wider one's guards or state
  * that it does without them. */
-#include "compiler/route/check.h"
+#include "compiler/guard/routes.h"
 
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/closed_methods.h"
+#include "compiler/guard/pair.h"
+#include "compiler/guard/wider.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/closed_methods.h"
-#include "compiler/route/wider.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -127,7 +127,7 @@ static void siblings_check(
 	}
 }
 
-/* A declared HEAD has most guards of its GET (document/head.h), unless it states others. */
+/* A declared HEAD has most guards of its GET (guard/head.h), unless it states others. */
 static void head_check(struct model *m, const struct model_path *p)
 {
 	const struct model_operation *get = model_path_find_operation(p, METHOD_GET);

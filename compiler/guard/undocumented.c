@@ -1,11 +1,11 @@
-#include "compiler/route/undocumented.h"
+#include "compiler/guard/undocumented.h"
 
 #include <string.h>
 
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/fall.h"
+#include "compiler/guard/pair.h"
 #include "compiler/openapi/path_index.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/put.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,7 +1,7 @@
-/* Refuses a list of routes that would lose a guard on the callers' paths. compile/rivals.h does the
+/* Refuses a list of routes that would lose a guard on the callers' paths. guard/rivals.h does the
  * same for the paths at the backend. */
-#ifndef COMPILER_ROUTE_CHECK_H
-#define COMPILER_ROUTE_CHECK_H
+#ifndef COMPILER_GUARD_ROUTES_H
+#define COMPILER_GUARD_ROUTES_H
 
 #include "compiler/openapi/model.h"
 

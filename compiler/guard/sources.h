@@ -1,8 +1,8 @@
 /* A setting can have several sources: an extension in the document, a field of the API, a route and
  * rules. The strongest replaces the others. This file refuses an edit in which that lifts a guard
  * by accident, and warns of lost rate limits and of other lost header rules. */
-#ifndef COMPILER_LINT_GUARDS_H
-#define COMPILER_LINT_GUARDS_H
+#ifndef COMPILER_GUARD_SOURCES_H
+#define COMPILER_GUARD_SOURCES_H
 
 #include "compiler/setting/setting.h"
 

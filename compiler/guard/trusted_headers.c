@@ -1,4 +1,4 @@
-#include "compiler/compile/claim_headers.h"
+#include "compiler/guard/trusted_headers.h"
 
 #include "compiler/openapi/backend_key.h"
 #include "compiler/setting/headers.h"

@@ -1,7 +1,7 @@
 /* A route with `undocumented: true` may cover documented paths of its own backend. It takes the
  * calls that the document omits, so whatever drops out of the document goes to that route. */
-#ifndef COMPILER_ROUTE_UNDOCUMENTED_H
-#define COMPILER_ROUTE_UNDOCUMENTED_H
+#ifndef COMPILER_GUARD_UNDOCUMENTED_H
+#define COMPILER_GUARD_UNDOCUMENTED_H
 
 #include "compiler/openapi/model.h"
 

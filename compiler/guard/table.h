@@ -1,7 +1,7 @@
 /* The table of guards, which decides whether one operation is less protected than another
  * (ADR 169). A guard is a setting that restricts who may call an operation, or what may be sent. */
-#ifndef COMPILER_LINT_GUARD_TABLE_H
-#define COMPILER_LINT_GUARD_TABLE_H
+#ifndef COMPILER_GUARD_TABLE_H
+#define COMPILER_GUARD_TABLE_H
 
 #include "compiler/openapi/model.h"
 
@@ -25,7 +25,7 @@ enum guard_flag {
 	GUARD_OF_ACCESS = 1 << 4,
 	GUARD_OF_CREDENTIALS = 1 << 5, /* a policy that closes an open operation may add it */
 	GUARD_CLOSES = 1 << 6,	       /* it keeps all calls from the backend */
-	/* lint/guard_pair.c judges the loss of a guard by GUARD_OF_ACCESS and the flags below. */
+	/* guard/pair.c judges the loss of a guard by GUARD_OF_ACCESS and the flags below. */
 	GUARD_OF_CLAIM_HEADER = 1 << 7,
 	GUARD_OF_REMOVED_HEADER = 1 << 8,
 	GUARD_OF_HEADER = 1 << 9, /* any other rule for a request header */

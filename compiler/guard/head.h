@@ -1,7 +1,7 @@
 /* Gives a declared HEAD the guards of its path's GET, because backends serve both with one handler.
  * Nothing that opens GET is passed on, and a rule that matches only HEAD makes an exception. */
-#ifndef COMPILER_DOCUMENT_HEAD_H
-#define COMPILER_DOCUMENT_HEAD_H
+#ifndef COMPILER_GUARD_HEAD_H
+#define COMPILER_GUARD_HEAD_H
 
 #include "compiler/openapi/model.h"
 

@@ -1,7 +1,7 @@
 /* A route whose `respond` redirects to its own path plus a slash takes only the path without it.
  * Routing otherwise ignores a last slash, so the redirect would loop. */
-#ifndef COMPILER_ROUTE_LAST_SLASH_H
-#define COMPILER_ROUTE_LAST_SLASH_H
+#ifndef COMPILER_OPENAPI_LAST_SLASH_H
+#define COMPILER_OPENAPI_LAST_SLASH_H
 
 #include "compiler/openapi/model.h"
 

@@ -1,7 +1,7 @@
 /* A set of listed Securities is a mask, in which bit i stands for name i of the list. A "slot" is
  * one credential that an entry of `security` requires, with the Securities that may supply it. Each
  * choice of one Security for every slot is an "alternative". */
-#include "compiler/document/binding.h"
+#include "compiler/guard/binding.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Compares the `security` of two secured operations. */
-#ifndef COMPILER_LINT_SECURITY_ORDER_H
-#define COMPILER_LINT_SECURITY_ORDER_H
+#ifndef COMPILER_GUARD_SECURITY_ORDER_H
+#define COMPILER_GUARD_SECURITY_ORDER_H
 
 #include "compiler/openapi/model.h"
 
@@ -17,7 +17,7 @@ bool security_implies(const struct model_operation *given, const struct model_op
 bool security_lists(const struct model_security *list, const char *name);
 
 /* Returns whether `lax` admits callers of the Securities that are listed for `strict`, an operation
- * of m, although the document keeps them from it. See document/binding.h. */
+ * of m, although the document keeps them from it. See guard/binding.h. */
 bool security_binding_is_lost(const struct model *m, const struct model_operation *strict,
 	const struct model_operation *lax);
 

@@ -1,6 +1,6 @@
 /* A `security` list has alternatives, called entries, and a caller needs all schemes of one entry.
  * The model stores the schemes of all entries in one list, in which each entry is a range. */
-#include "compiler/lint/security_order.h"
+#include "compiler/guard/security_order.h"
 
 #include "gateway/core/contract/stricter.h"
 #include "lib/base/str.h"

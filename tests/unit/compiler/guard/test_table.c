@@ -2,7 +2,7 @@
  * of guards. Each variant below is one operation, and every variant is compared with every other.
  */
 #include "compiler/document/openapi.h"
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/contract/stricter.h"
 #include "lib/api/limit/policies.h"

@@ -1,9 +1,9 @@
-#include "compiler/route/closed_methods.h"
+#include "compiler/guard/closed_methods.h"
 
 #include <string.h>
 
+#include "compiler/guard/fall.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/put.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/mock.h"

@@ -1,4 +1,4 @@
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/pair.h"
 
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"

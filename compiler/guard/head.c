@@ -1,7 +1,7 @@
-#include "compiler/document/head.h"
+#include "compiler/guard/head.h"
 
 #include "compiler/extension.h"
-#include "compiler/lint/security_order.h"
+#include "compiler/guard/security_order.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"

@@ -1,8 +1,8 @@
 /* A rule for a prefix selects the operations and routes below a path. Its author expects it to hold
  * for every call below that path, which is untrue if a wider wildcard takes some of those calls to
  * the same backend. */
-#ifndef COMPILER_ROUTE_PREFIX_H
-#define COMPILER_ROUTE_PREFIX_H
+#ifndef COMPILER_GUARD_PREFIX_H
+#define COMPILER_GUARD_PREFIX_H
 
 #include "compiler/openapi/model.h"
 

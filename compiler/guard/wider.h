@@ -1,8 +1,8 @@
 /* Relates each route to the wider routes and operations that would get its calls if it were
  * removed. A documented operation is related in the same way to the routes with `undocumented:
  * true`. */
-#ifndef COMPILER_ROUTE_WIDER_H
-#define COMPILER_ROUTE_WIDER_H
+#ifndef COMPILER_GUARD_WIDER_H
+#define COMPILER_GUARD_WIDER_H
 
 #include "compiler/openapi/path_index.h"
 

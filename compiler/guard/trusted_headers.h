@@ -5,8 +5,8 @@
  * A hidden or mocked operation counts, because the backend still trusts the header.
  * A rule that matches nothing counts for all backends, because its operation's is unknown.
  * APIs without request headers in rules keep their calls, even if their documents differ. */
-#ifndef COMPILER_COMPILE_CLAIM_HEADERS_H
-#define COMPILER_COMPILE_CLAIM_HEADERS_H
+#ifndef COMPILER_GUARD_TRUSTED_HEADERS_H
+#define COMPILER_GUARD_TRUSTED_HEADERS_H
 
 #include "compiler/openapi/model.h"
 

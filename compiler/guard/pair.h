@@ -2,10 +2,10 @@
  * are meant for (ADR 169). The finders in route/, compile/ and diff/ only list such pairs with
  * their relation. One table here decides which lost guard is an error, and how an author lifts it.
  */
-#ifndef COMPILER_LINT_GUARD_PAIR_H
-#define COMPILER_LINT_GUARD_PAIR_H
+#ifndef COMPILER_GUARD_PAIR_H
+#define COMPILER_GUARD_PAIR_H
 
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/table.h"
 
 enum relation {
 	/* ---- within one revision ---- */

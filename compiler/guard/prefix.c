@@ -1,11 +1,11 @@
-#include "compiler/route/prefix.h"
+#include "compiler/guard/prefix.h"
 
 #include <string.h>
 
-#include "compiler/lint/guard_table.h"
+#include "compiler/guard/fall.h"
+#include "compiler/guard/table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/put.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/http/route.h"

@@ -1,14 +1,14 @@
 /* An operation is moved if it has a backendPath, or if its own backends have another prefix than
  * the API's. Only pairs with a moved operation are compared, because the gateway's own routing
  * keeps the others apart. */
-#include "compiler/compile/rivals.h"
+#include "compiler/guard/rivals.h"
 
-#include "compiler/lint/guard_pair.h"
+#include "compiler/guard/fall.h"
+#include "compiler/guard/pair.h"
+#include "compiler/guard/wider.h"
 #include "compiler/openapi/backend_key.h"
+#include "compiler/openapi/last_slash.h"
 #include "compiler/openapi/template.h"
-#include "compiler/route/last_slash.h"
-#include "compiler/route/put.h"
-#include "compiler/route/wider.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/reading.h"
@@ -377,7 +377,7 @@ static bool pair_is_separated(
 	return false;
 }
 
-/* Refuses a route that has a documented path at the backend, and further ones. route/check.h
+/* Refuses a route that has a documented path at the backend, and further ones. guard/routes.h
  * refuses the same for the callers' paths. */
 static void omitted_paths_check(const struct backend_route *own, const struct backend_route *other)
 {

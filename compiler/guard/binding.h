@@ -3,8 +3,8 @@
  * A scheme "binds" the listed Security of its name, or else those of its type. An operation then
  * requires the bound schemes of its entries, while a Security that no scheme binds is accepted
  * everywhere. A rule's list is bound only where it has a whole combination of schemes. */
-#ifndef COMPILER_DOCUMENT_BINDING_H
-#define COMPILER_DOCUMENT_BINDING_H
+#ifndef COMPILER_GUARD_BINDING_H
+#define COMPILER_GUARD_BINDING_H
 
 #include "compiler/openapi/model.h"
 
