@@ -8,6 +8,7 @@
 #include "compiler/guard/wider.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/last_slash.h"
+#include "compiler/openapi/stem_index.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/backend_path.h"
@@ -18,7 +19,7 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_BACKEND_PATHS = 1000, /* each is compared with all operations */
+	MAX_BACKEND_PATHS = 1000, /* each may overlap all operations */
 };
 
 enum move {
@@ -40,19 +41,18 @@ struct backend_route {
 	const char *authority;
 	const char *prefix;
 	struct contract_path path; /* begins with the prefix, and is in lower case */
-	struct vec stems;	   /* for each segment of the path: see stem_intern */
+	struct stem_path outline;  /* of that path */
 	enum move move;
-	bool takes_several; /* it has a wildcard or a multi-segment parameter */
-	bool may_shift;	    /* with "%2F" or ";", a value can add or remove segments */
-	bool is_implied;    /* see closed_routes_add */
+	bool is_implied; /* see closed_routes_add */
 };
 
 struct search {
 	struct arena *a;
 	const struct toolkit_settings *settings;
 	struct vec all; /* struct backend_route * */
-	struct vec moved;
-	struct map stems; /* char *, by their text */
+	struct stem_index all_by_path;
+	struct stem_index moved_by_path;
+	struct map stems; /* see stems_of */
 	size_t n_overlaps;
 };
 
@@ -75,22 +75,6 @@ static void route_locate(struct arena *a, const struct model_endpoint *e, struct
 	r->authority = str_lower(a, target.authority);
 	if (prefix && !strchr(prefix, '*') && contract_base_path_ok(prefix, &ignored))
 		r->prefix = prefix;
-}
-
-/* Returns the one copy of a literal segment without its suffix, which some backends drop. Returns
- * NULL for a variable segment. */
-static char *stem_intern(struct search *s, struct span segment)
-{
-	if (segment_has_parameter(segment) || span_is(segment, "*"))
-		return NULL;
-	const struct span stem = span_before(segment, '.');
-	char *copy = map_get(&s->stems, stem);
-
-	if (!copy) {
-		copy = arena_dupn(s->a, stem.at, stem.n);
-		map_set(s->a, &s->stems, stem, copy);
-	}
-	return copy;
 }
 
 static unsigned int methods_withheld(
@@ -141,14 +125,16 @@ static struct backend_route *route_add(
 			m, op ? op : &(struct model_operation){ .production = m->production });
 	route_locate(s->a, op && op->production ? op->production : m->production, r);
 	r->path.template = template_join(s->a, r->prefix, template);
-	for (struct span left = span_of(r->path.template); left.n > 0;)
-		vec_add(s->a, &r->stems, stem_intern(s, segment_cut(&left)));
 	if (p->spanning && !moved)
 		r->path.spanning =
 			p->spanning + contract_template_segment(r->prefix, strchr(r->prefix, '\0'));
-	r->takes_several = r->path.spanning || str_ends(template, "/*");
-	r->may_shift = p->matrix || m->contract.allows_encoded_slashes ||
-		       m->contract.allows_encoded_semicolons;
+	r->outline = (struct stem_path){
+		.stems = stems_of(s->a, &s->stems, r->path.template),
+		.takes_several = r->path.spanning || str_ends(template, "/*"),
+		.may_shift = p->matrix || m->contract.allows_encoded_slashes ||
+			     m->contract.allows_encoded_semicolons,
+	};
+	stem_index_add(s->a, &s->all_by_path, &r->outline, r);
 	vec_add(s->a, &s->all, r);
 	return r;
 }
@@ -189,7 +175,7 @@ static enum move route_move(struct arena *a, const struct backend_route *r, cons
 	return map_get(mixed, span_of(r->authority)) ? MOVE_BY_DOCUMENT : MOVE_NONE;
 }
 
-/* Fills s->moved, and returns how many of these routes a setting has moved. */
+/* Fills s->moved_by_path, and returns how many of these routes a setting has moved. */
 static size_t routes_mark_moved(struct search *s)
 {
 	struct map last = { 0 }, mixed = { 0 }; /* struct backend_route *, by authority */
@@ -206,7 +192,7 @@ static size_t routes_mark_moved(struct search *s)
 		r->move = route_move(s->a, r, &mixed);
 		n_by_setting += r->move == MOVE_BY_SETTING;
 		if (r->move != MOVE_NONE)
-			vec_add(s->a, &s->moved, r);
+			stem_index_add(s->a, &s->moved_by_path, &r->outline, r);
 	}
 	return n_by_setting;
 }
@@ -243,31 +229,11 @@ static void closed_routes_add(struct search *s, struct model *m)
 		r->callers_path = NULL;
 		r->withheld = 0;
 		r->is_implied = true;
-		vec_add(s->a, &s->moved, r);
+		stem_index_add(s->a, &s->moved_by_path, &r->outline, r);
 	}
 }
 
 /* ---- pairs ---- */
-
-/* Returns false only if no call of `own` matches the path of `other`. It may run for millions of
- * pairs, and so compares no text. */
-static bool paths_may_overlap(const struct backend_route *own, const struct backend_route *other)
-{
-	const bool has_fixed_length =
-		!own->may_shift && !own->takes_several && !other->takes_several;
-
-	if (has_fixed_length && own->stems.n != other->stems.n)
-		return false;
-	for (size_t i = 0; i < own->stems.n && i < other->stems.n; i++) {
-		const bool is_variable = !own->stems.at[i] || !other->stems.at[i];
-
-		if (is_variable && !has_fixed_length)
-			return true;
-		if (!is_variable && own->stems.at[i] != other->stems.at[i])
-			return false;
-	}
-	return true;
-}
 
 static bool pair_has_listed_route(
 	const struct backend_route *own, const struct backend_route *other)
@@ -287,14 +253,14 @@ static bool pair_shares_backend(const struct backend_route *own, const struct ba
 		       (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING));
 }
 
-/* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
- * because the gateway matches each call exactly. */
+/* Returns false only if no call of `own` can reach `other`, whose path overlaps. This merely keeps
+ * the contract small, because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
 	const unsigned int withheld = pair_has_listed_route(own, other) ? other->withheld : 0;
 
 	if (own == other || !(own->methods & (other->methods | withheld)) ||
-		!paths_may_overlap(own, other) || !pair_shares_backend(own, other))
+		!pair_shares_backend(own, other))
 		return false;
 	return route_has_backend_path(own) || route_has_backend_path(other) ||
 	       !str_eq(own->prefix, other->prefix);
@@ -302,7 +268,8 @@ static bool route_may_reach(const struct backend_route *own, const struct backen
 
 static bool route_takes_rest(const struct backend_route *r)
 {
-	return r->takes_several && contract_template_takes_rest(r->path.template, r->path.spanning);
+	return r->outline.takes_several &&
+	       contract_template_takes_rest(r->path.template, r->path.spanning);
 }
 
 /* Returns the shape of the part that all calls of the route begin with. It ends before a wildcard,
@@ -313,7 +280,8 @@ static struct span route_fixed_shape(struct arena *a, const struct backend_route
 	struct span left = shape;
 
 	if (!r->path.spanning)
-		return (struct span){ shape.at, shape.n - (r->takes_several ? strlen("/*") : 0) };
+		return (struct span){ shape.at,
+			shape.n - (r->outline.takes_several ? strlen("/*") : 0) };
 	for (uint32_t i = 0; i < r->path.spanning; i++)
 		(void)segment_cut(&left);
 	return (struct span){ shape.at, shape.n - left.n };
@@ -327,7 +295,7 @@ static bool route_always_reaches(const struct backend_route *own, const struct b
 	const struct target any = { .path = route_fixed_shape(a, own) };
 	struct contract_path path = other->path;
 
-	return (!own->takes_several || route_takes_rest(other)) &&
+	return (!own->outline.takes_several || route_takes_rest(other)) &&
 	       reading_may_match(a, route_table_of_paths(a, &path, 1), &any);
 }
 
@@ -500,10 +468,12 @@ static void refused_paths_add(struct arena *a, const struct backend_route *own, 
 /* Returns the rivals of a route, or NULL if it has none. */
 static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
 {
-	const struct vec *others = own->move != MOVE_NONE ? &s->all : &s->moved;
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct vec others = stem_index_find(scratch,
+		own->move != MOVE_NONE ? &s->all_by_path : &s->moved_by_path, &own->outline);
 	struct vec found = { 0 };
 
-	vec_foreach (struct backend_route *, other, others) {
+	vec_foreach (struct backend_route *, other, &others) {
 		omitted_paths_check(own, other);
 		if (!route_may_reach(own, other))
 			continue;
