@@ -221,6 +221,7 @@ struct model {
 	size_t n_settings;
 	struct place fields;		    /* of the API */
 	struct vec rules;		    /* struct model_rule * */
+	struct rule_index *rule_index;	    /* private to setting/rule.c */
 	struct vec routes;		    /* struct model_route * */
 	struct vec policies;		    /* of policy/apply.c, the weakest first */
 	struct vec changes;		    /* struct toolkit_change * */

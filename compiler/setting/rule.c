@@ -8,10 +8,22 @@
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/multimap.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 #define MATCH_ALL "*"
+
+/* Finds rules by the texts that they match, so that an operation is not compared with each rule.
+ * The lists have the addresses of the rules' places in m->rules. */
+struct rule_index {
+	struct vec for_all;
+	struct multimap by_route;
+	struct multimap by_tag;
+	struct multimap by_shape;
+	struct multimap by_operation_id;
+	struct multimap by_prefix; /* by the segments before the first parameter or wildcard */
+};
 
 /* ---- reading ---- */
 
@@ -208,6 +220,29 @@ void rule_check_settings(struct model *m, const struct model_rule *rule)
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
 }
 
+static void rule_index_add(struct arena *a, struct rule_index *index, void **slot)
+{
+	const struct model_rule *rule = *slot;
+
+	if (rule->is_for_all)
+		vec_add(a, &index->for_all, slot);
+	json_foreach (route, rule->resolved)
+		if (json_is_str(route))
+			multimap_add(a, &index->by_route, span_of(json_str(route)), slot);
+	if (rule->tag)
+		multimap_add(a, &index->by_tag, span_of(rule->tag), slot);
+	if (rule->prefix) {
+		const char *end = memrchr(rule->prefix, '/', strcspn(rule->prefix, "{*"));
+
+		multimap_add(a, &index->by_prefix,
+			(struct span){ rule->prefix, (size_t)(end - rule->prefix) }, slot);
+	} else if (rule->shape) {
+		multimap_add(a, &index->by_shape, span_of(rule->shape), slot);
+	} else if (rule->operation_id) {
+		multimap_add(a, &index->by_operation_id, span_of(rule->operation_id), slot);
+	}
+}
+
 void rules_read(struct model *m)
 {
 	struct reader *r = &m->reader;
@@ -231,6 +266,9 @@ void rules_read(struct model *m)
 		else if (match_read(m, rule))
 			rule_check_settings(m, rule);
 	}
+	m->rule_index = arena_alloc(r->a, sizeof(*m->rule_index));
+	for (size_t k = 0; k < m->rules.n; k++)
+		rule_index_add(r->a, m->rule_index, &m->rules.at[k]);
 }
 
 bool rules_open_all(const struct model *m)
@@ -246,14 +284,6 @@ bool rules_open_all(const struct model *m)
 const char *rule_route_text(struct arena *a, enum method method, const char *template)
 {
 	return arena_printf(a, "%s %s", method_name(method), template);
-}
-
-static bool list_has(const struct json *list, const char *text)
-{
-	json_foreach (v, list)
-		if (text && str_eq(json_str(v), text))
-			return true;
-	return false;
 }
 
 bool rule_opens(const struct model_rule *rule)
@@ -280,64 +310,86 @@ static void rule_add_operation(
 	vec_add(r->a, &op->rules, rule);
 }
 
-/* The texts by which a rule can name an operation at a template. */
-struct address {
-	const char *template;
-	const char *route; /* "GET /items/{id}" */
-	const char *shape; /* "GET /items/{}" */
+/* A set of the model's rules, by their positions. */
+struct rule_set {
+	bool has[RULES_MAX];
 };
 
-static struct address address_of(struct arena *a, enum method method, const char *template)
+static void rule_set_add(const struct model *m, struct vec slots, struct rule_set *set)
 {
-	return (struct address){ template, rule_route_text(a, method, template),
-		rule_route_text(a, method, contract_template_shape(a, template)) };
+	vec_foreach (void **, slot, &slots)
+		set->has[slot - m->rules.at] = true;
 }
 
-static bool rule_selects(
-	const struct model_rule *rule, const struct model_operation *op, const struct address *at)
+/* Adds the rules whose prefix covers the template. */
+static void rule_set_add_prefixes(const struct model *m, const char *template, struct rule_set *set)
 {
-	if (rule->is_for_all || list_has(rule->resolved, at->route) ||
-		list_has(op->tags, rule->tag))
-		return true;
-	if (rule->prefix)
-		return template_covers(rule->prefix, at->template);
-	if (rule->shape)
-		return str_eq(rule->shape, at->shape);
-	return op->operation_id && str_eq(rule->operation_id, op->operation_id);
+	for (const char *end = template;; end = strchrnul(end + 1, '/')) {
+		const struct vec slots = multimap_get(&m->rule_index->by_prefix,
+			(struct span){ template, (size_t)(end - template) });
+
+		vec_foreach (void **, slot, &slots)
+			if (template_covers(((const struct model_rule *)*slot)->prefix, template))
+				set->has[slot - m->rules.at] = true;
+		if (!*end)
+			return;
+	}
+}
+
+/* Returns the rules that would select the operation if it had this template. */
+static struct rule_set rules_select(
+	const struct model *m, const struct model_operation *op, const char *template)
+{
+	const struct rule_index *index = m->rule_index;
+	struct arena *a = m->reader.a;
+	struct rule_set set = { 0 };
+
+	if (m->rules.n == 0)
+		return set;
+	const char *route = rule_route_text(a, op->method, template);
+	const char *shape = rule_route_text(a, op->method, contract_template_shape(a, template));
+
+	rule_set_add(m, index->for_all, &set);
+	rule_set_add(m, multimap_get(&index->by_route, span_of(route)), &set);
+	rule_set_add(m, multimap_get(&index->by_shape, span_of(shape)), &set);
+	if (op->operation_id)
+		rule_set_add(
+			m, multimap_get(&index->by_operation_id, span_of(op->operation_id)), &set);
+	json_foreach (tag, op->tags)
+		if (json_is_str(tag))
+			rule_set_add(m, multimap_get(&index->by_tag, span_of(json_str(tag))), &set);
+	rule_set_add_prefixes(m, template, &set);
+	return set;
 }
 
 void rules_match(struct model *m, struct model_operation *op)
 {
-	struct arena *a = m->reader.a;
+	const struct rule_set own = rules_select(m, op, op->template);
+	const struct rule_set whole =
+		op->route && op->is_carved ? rules_select(m, op, op->route->template) : own;
 
 	if (op->route)
 		rule_add_operation(&m->reader, &op->route->rule, op);
-	if (m->rules.n == 0)
-		return;
-	const struct address own = address_of(a, op->method, op->template);
-	const struct address whole =
-		op->route && op->is_carved ? address_of(a, op->method, op->route->template) : own;
-
-	vec_foreach (struct model_rule *, rule, &m->rules)
-		if (rule_selects(rule, op, &own))
-			rule_add_operation(&m->reader, rule, op);
-		else if (op->is_carved && rule_selects(rule, op, &whole))
-			vec_add(a, &op->rules, rule);
+	for (size_t i = 0; i < m->rules.n; i++)
+		if (own.has[i])
+			rule_add_operation(&m->reader, m->rules.at[i], op);
+		else if (whole.has[i])
+			vec_add(m->reader.a, &op->rules, m->rules.at[i]);
 }
 
 struct model_operation rules_preview_route(
 	struct model *m, struct model_route *route, enum method method)
 {
 	struct arena *a = m->reader.a;
-	const struct address at = address_of(a, method, route->template);
 	struct model_operation op = { .place = { .path = route->rule.place.path, .is_field = true },
 		.method = method,
 		.template = route->template,
 		.route = route };
+	const struct rule_set selecting = rules_select(m, &op, route->template);
 
 	vec_add(a, &op.rules, &route->rule);
 	vec_foreach (struct model_rule *, rule, &m->rules)
-		if (rule_selects(rule, &op, &at))
+		if (selecting.has[rule_i])
 			vec_add(a, &op.rules, rule);
 	return op;
 }
