@@ -60,15 +60,11 @@ static const struct policies *limits_of_stage(const struct inputs *in)
 	if (!in->policies || in->scan.n_with_cost > 0)
 		return in->policies;
 	all = arena_alloc(in->arena, sizeof(*all));
+	*all = policies_copy(in->arena, in->policies);
 	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
-		vec_foreach (struct policy *, p, &in->policies->lists[list]) {
-			struct policy *copy = arena_alloc(in->arena, sizeof(*copy));
-
-			*copy = *p;
+		vec_foreach (struct policy *, p, &all->lists[list])
 			if (list != POLICY_RESOURCE)
-				copy->cost = 0;
-			vec_add(in->arena, &all->lists[list], copy);
-		}
+				p->cost = 0;
 	return all;
 }
 

@@ -99,7 +99,7 @@ static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_in
 		if ((may_add || security_find(stage, name)) && !security_put(in, name, stage))
 			return false;
 	/* stage->policies holds the stage's rate limits, not its APIPolicies. */
-	*limits = *stage->policies;
+	*limits = policies_copy(in->arena, stage->policies);
 	stage->policies = limits;
 	vec_foreach (const char *, name, &tiers) {
 		if (!may_add && !policies_get(limits, POLICY_RESOURCE, name))

@@ -94,29 +94,32 @@ struct json *policy_limit_json(struct arena *a, const struct policy *p)
 	return limit;
 }
 
-static struct policy *find(const struct policies *p, enum policy_list list, const char *name)
-{
-	vec_foreach (struct policy *, have, &p->lists[list])
-		if (str_eq(have->name, name))
-			return have;
-	return NULL;
-}
-
 const struct policy *policies_get(const struct policies *p, enum policy_list list, const char *name)
 {
-	return find(p, list, name);
+	return name ? map_get(&p->by_name[list], span_of(name)) : NULL;
 }
 
 void policies_put(
 	struct arena *a, struct policies *p, enum policy_list list, const struct policy *policy)
 {
-	struct policy *at = find(p, list, policy->name);
+	struct policy *at = map_get(&p->by_name[list], span_of(policy->name));
 
 	if (!at) {
 		at = arena_alloc(a, sizeof(*at));
 		vec_add(a, &p->lists[list], at);
+		map_set(a, &p->by_name[list], span_of(policy->name), at);
 	}
 	*at = *policy;
+}
+
+struct policies policies_copy(struct arena *a, const struct policies *p)
+{
+	struct policies copy = { 0 };
+
+	for (enum policy_list l = 0; l < POLICY_LISTS; l++)
+		vec_foreach (const struct policy *, policy, &p->lists[l])
+			policies_put(a, &copy, l, policy);
+	return copy;
 }
 
 void policies_defaults(struct arena *a, struct policies *ret)
@@ -141,10 +144,7 @@ void policies_complete(struct arena *a, const struct policies *p, struct policie
 	*ret = all;
 	if (!p)
 		return;
-	*ret = (struct policies){ 0 };
-	for (enum policy_list l = 0; l < POLICY_LISTS; l++)
-		vec_foreach (const struct policy *, policy, &p->lists[l])
-			policies_put(a, ret, l, policy);
+	*ret = policies_copy(a, p);
 	for (size_t i = 0; i < ARRAY_LEN(needed); i++)
 		if (!policies_get(ret, POLICY_SUBSCRIPTION, needed[i]))
 			policies_put(a, ret, POLICY_SUBSCRIPTION,

@@ -8,6 +8,7 @@
 
 #include "lib/api/limit/policy.h"
 #include "lib/base/attr.h"
+#include "lib/base/map.h"
 #include "lib/base/vec.h"
 
 struct arena;
@@ -32,8 +33,10 @@ const struct json *policies_alias_holders(struct arena *a, const struct json *co
 #define POLICY_DEFAULT "Default"
 #define POLICY_UNAUTHENTICATED "Unauthenticated"
 
+/* A zeroed struct is empty. Only policies_put adds to it. */
 struct policies {
-	struct vec lists[POLICY_LISTS]; /* struct policy *, each name once per list */
+	struct vec lists[POLICY_LISTS];	  /* struct policy *, each name once per list */
+	struct map by_name[POLICY_LISTS]; /* the same policies */
 };
 
 const char *policy_list_key(enum policy_list list); /* "resourcePolicies", … */
@@ -46,6 +49,9 @@ int64_t policy_unit_s(const struct policy *p);
 
 /* {count, seconds, bytes, cost, soft}, as a plan of a PortalAPI has it. Returns NULL for NULL. */
 struct json *policy_limit_json(struct arena *a, const struct policy *p);
+
+/* Copies the policies, but not their strings. */
+struct policies policies_copy(struct arena *a, const struct policies *p);
 
 void policies_defaults(struct arena *a, struct policies *ret);
 
