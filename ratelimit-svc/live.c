@@ -4,6 +4,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -83,29 +84,36 @@ static bool is_older(const struct live *a, const struct live *b)
 	return order < 0 || (order == 0 && by_name(&a, &b) < 0);
 }
 
-static bool claims(const struct live *l, enum policy_list list, const char *alias)
+/* Sets lost_to. A short name belongs to the object that has it as its full name, or else to its
+ * last holder, or else to the oldest object that claims it. */
+static void aliases_assign(struct arena *a, const struct vec *all, const struct json *last_holders)
 {
-	return l->object.list == list && str_eq(l->alias, alias);
-}
+	struct map winners = { 0 }; /* struct live *, by name_key */
 
-/* Whose the short name of l is. An object that is called so; who had it already; the oldest. */
-static const struct live *winner(const struct vec *all, const struct live *l, const char *holder)
-{
-	const struct live *oldest = l;
-	const struct live *first = NULL;
-
-	vec_foreach (const struct live *, other, all) {
-		if (other->object.list == l->object.list &&
-			str_eq(other->object.policy.name, l->alias))
-			return other;
-		if (!claims(other, l->object.list, l->alias))
+	vec_foreach (struct live *, l, all) {
+		if (!l->alias)
 			continue;
-		if (str_eq(other->object.policy.name, holder))
-			first = other;
-		if (is_older(other, oldest))
-			oldest = other;
+		const struct span key = span_of(name_key(a, l));
+		const struct live *oldest = map_get(&winners, key);
+
+		if (!oldest || is_older(l, oldest))
+			map_set(a, &winners, key, l);
 	}
-	return first ? first : oldest;
+	json_foreach (name, last_holders) {
+		const struct live *l = live_find(all, json_str(name));
+
+		if (l && l->alias && str_eq(name_key(a, l), json_key(name)))
+			map_set(a, &winners, span_of(json_key(name)), (void *)(uintptr_t)l);
+	}
+	vec_foreach (struct live *, l, all) {
+		if (!l->alias)
+			continue;
+		const struct live *winner = live_find(all, l->alias);
+
+		if (!winner || winner->object.list != l->object.list)
+			winner = map_get(&winners, span_of(name_key(a, l)));
+		l->lost_to = winner == l ? NULL : winner;
+	}
 }
 
 void live_collect(struct arena *a, const struct world *w, struct vec *ret)
@@ -117,20 +125,19 @@ void live_collect(struct arena *a, const struct world *w, struct vec *ret)
 	collect(a, w, ret);
 	if (ret->n > 0)
 		qsort(ret->at, ret->n, sizeof(*ret->at), by_name);
-	vec_foreach (struct live *, l, ret) {
-		const struct live *first =
-			l->alias ? winner(ret, l, json_get_str(had, name_key(a, l))) : l;
-
-		l->lost_to = first == l ? NULL : first;
-	}
+	aliases_assign(a, ret, had);
 }
 
 const struct live *live_find(const struct vec *all, const char *name)
 {
-	vec_foreach (const struct live *, l, all)
-		if (str_eq(l->object.policy.name, name))
-			return l;
-	return NULL;
+	const struct live *wanted = &(struct live){ .object.policy.name = name };
+
+	if (!name || all->n == 0)
+		return NULL;
+	const struct live *const *found =
+		bsearch(&wanted, all->at, all->n, sizeof(*all->at), by_name);
+
+	return found ? *found : NULL;
 }
 
 const struct live *live_keeper(const struct vec *all)
@@ -182,6 +189,7 @@ char *live_short_names(struct arena *a, const struct vec *all)
 
 	vec_foreach (const struct live *, l, all)
 		if (l->alias && !l->lost_to)
-			json_set_str(a, names, name_key(a, l), l->object.policy.name);
+			json_append(
+				a, names, name_key(a, l), json_string(a, l->object.policy.name));
 	return json_canonical(a, names);
 }
