@@ -127,27 +127,24 @@ static struct vec inherited_labels(const struct world *w)
 		world_get(w, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS));
 }
 
-bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
+void ratelimit_report(const struct vec *all, struct plan *p)
 {
+	const struct world *w = p->world;
+	const struct live *live = live_find(all, w->root_ref.name);
 	struct rate_limiting self;
 	struct findings f;
-	struct vec all;
 
-	(void)err;
-	plan_inherit_labels(p, inherited_labels(w));
-	live_collect(p->arena, w, &all);
-	render(p, &all);
 	if (!w->root || meta_deleting(w->root))
-		return true;
+		return;
 	findings_init(&f, p->arena);
 	rate_limiting_decode(p->arena, w->root, &self, &f);
 	plan_check(p, accepted_check(p->arena, &f));
 	plan_check(p, unused_fields_check(p->arena, &f));
-	if (findings_fatal(&f) || p->refusal)
+	if (findings_fatal(&f) || p->refusal || !live)
 		plan_check(p, check_blocked(p->arena, COND_PUBLISHED,
 				      findings_fatal(&f) ? COND_ACCEPTED : COND_PROGRAMMED));
 	else
-		plan_check(p, published_check(p, live_find(&all, self.policy.name)));
+		plan_check(p, published_check(p, live));
 	if (findings_fatal(&f))
 		json_set(p->arena, p->status, LIVE_LAST_VALID,
 			json_dup(p->arena, json_path(w->root, "status", LIVE_LAST_VALID, NULL)));
@@ -155,5 +152,15 @@ bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 		json_set_str(p->arena, p->status, LIVE_LAST_VALID,
 			json_canonical(p->arena, json_get(w->root, "spec")));
 	plan_readiness(p);
+}
+
+bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED)
+{
+	struct vec all;
+
+	plan_inherit_labels(p, inherited_labels(w));
+	live_collect(p->arena, w, &all);
+	render(p, &all);
+	ratelimit_report(&all, p);
 	return true;
 }

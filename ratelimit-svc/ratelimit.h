@@ -21,9 +21,15 @@
 struct err;
 struct needs;
 struct plan;
+struct vec;
 struct world;
 
 void ratelimit_needs(const struct world *w, struct needs *n);
 bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err) MUST_CHECK;
+
+/* Does the part of a reconcile that sets the status of the plan's root, which is the only part that
+ * differs between the objects of a namespace. `all` is the result of live_collect for any of them.
+ */
+void ratelimit_report(const struct vec *all, struct plan *p);
 
 #endif

@@ -19,19 +19,10 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "ratelimit-svc/live.h"
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/outdated.h"
 #include "security-svc/security.h"
-
-/* The services whose output api-svc reads. */
-static const struct service {
-	enum kind kind;
-	void (*needs)(const struct world *w, struct needs *n);
-	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err);
-} services[] = {
-	{ KIND_SECURITY, security_needs, security_reconcile },
-	{ KIND_RATE_LIMITING, ratelimit_needs, ratelimit_reconcile },
-};
 
 struct stored {
 	struct object object;
@@ -229,32 +220,68 @@ static void plan_carry_out(struct cluster *c, const struct plan *p)
 					root.name, json_get_str(condition, "message")));
 }
 
-/* Reconciles each object of the service's kind once, and stores the output in the cluster. */
-static void service_run(struct cluster *c, const struct service *s,
-	void (*visit)(void *arg, const struct plan *p), void *arg)
+/* Reconciles one object, and stores the output in the cluster. */
+static const struct plan *service_run(struct cluster *c, struct ref root,
+	void (*needs)(const struct world *w, struct needs *n),
+	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err))
 {
-	const struct vec roots = cluster_list(c, s->kind, NULL);
+	struct plan *p = cluster_plan_begin(c, root, needs);
 	struct err err;
 
-	vec_foreach (const struct object *, root, &roots) {
-		struct plan *p = cluster_plan_begin(c, root->ref, s->needs);
+	if (reconcile(p->world, p, &err))
+		plan_carry_out(c, p);
+	else
+		vec_add(c->arena, &c->problems,
+			arena_printf(c->arena, "%s: %s", ref_text(c->arena, root), err.msg));
+	return p;
+}
 
-		if (s->reconcile(p->world, p, &err))
-			plan_carry_out(c, p);
-		else
-			vec_add(c->arena, &c->problems,
-				arena_printf(c->arena, "%s: %s", ref_text(c->arena, root->ref),
-					err.msg));
-		if (visit)
-			visit(arg, p);
+static void needs_nothing(const struct world *w UNUSED, struct needs *n UNUSED)
+{
+}
+
+/* All RateLimitings of a namespace render the same ConfigMaps, so only the first is reconciled in
+ * full. `rendered` has its result of live_collect, by namespace. */
+static const struct plan *rate_limiting_run(
+	struct cluster *c, struct ref root, struct map *rendered)
+{
+	struct vec *all = map_get(rendered, span_of(root.ns));
+
+	if (all) {
+		struct plan *p = cluster_plan_begin(c, root, needs_nothing);
+
+		ratelimit_report(all, p);
+		plan_carry_out(c, p);
+		return p;
 	}
+	const struct plan *first = service_run(c, root, ratelimit_needs, ratelimit_reconcile);
+
+	all = arena_alloc(c->arena, sizeof(*all));
+	live_collect(c->arena, first->world, all);
+	map_set(c->arena, rendered, span_of(root.ns), all);
+	return first;
 }
 
 void cluster_run_services(
 	struct cluster *c, void (*visit)(void *arg, const struct plan *p), void *arg)
 {
-	for (size_t i = 0; i < ARRAY_LEN(services); i++)
-		service_run(c, &services[i], visit, arg);
+	const struct vec securities = cluster_list(c, KIND_SECURITY, NULL);
+	const struct vec limits = cluster_list(c, KIND_RATE_LIMITING, NULL);
+	struct map rendered = { 0 };
+
+	vec_foreach (const struct object *, root, &securities) {
+		const struct plan *p =
+			service_run(c, root->ref, security_needs, security_reconcile);
+
+		if (visit)
+			visit(arg, p);
+	}
+	vec_foreach (const struct object *, root, &limits) {
+		const struct plan *p = rate_limiting_run(c, root->ref, &rendered);
+
+		if (visit)
+			visit(arg, p);
+	}
 }
 
 /* ---- manifests ---- */
