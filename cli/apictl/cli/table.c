@@ -31,6 +31,11 @@ static size_t width(const struct table *t, size_t column)
 
 void table_print(const struct table *t, FILE *out)
 {
+	AUTO(arena_auto) struct arena *a = arena_new();
+	size_t *widths = arena_alloc(a, t->columns * sizeof(*widths));
+
+	for (size_t column = 0; column < t->columns; column++)
+		widths[column] = width(t, column);
 	for (size_t i = 0; i < t->cells.n; i++) {
 		const char *cell = t->cells.at[i];
 		bool last = (i + 1) % t->columns == 0;
@@ -38,7 +43,7 @@ void table_print(const struct table *t, FILE *out)
 		if (last)
 			(void)fprintf(out, "%s\n", cell);
 		else
-			(void)fprintf(out, "%-*s", (int)width(t, i % t->columns), cell);
+			(void)fprintf(out, "%-*s", (int)widths[i % t->columns], cell);
 	}
 }
 

@@ -10,6 +10,7 @@
 #include "cli/apictl/cluster/view.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/http/url.h"
 #include "lib/json/json.h"
@@ -76,34 +77,50 @@ static bool cells_are_equal(struct arena *a, const struct json *x, const struct 
 	return true;
 }
 
-/* Returns whether the operation is of a route that needs only one row, because no rule sets one of
- * its methods apart. */
-static bool route_is_uniform(struct arena *a, const struct json *operations, const struct json *op)
-{
-	const char *route = json_get_str(op, "route");
+/* A route needs only one row if no rule sets one of its methods apart. */
+struct route_row {
+	const struct json *first; /* of its operations */
+	bool is_uniform;
+};
 
-	json_foreach (other, route ? operations : NULL)
-		if (str_eq(json_get_str(other, "route"), route) && !cells_are_equal(a, op, other))
-			return false;
-	return route != NULL;
+/* Returns a struct route_row for each route, by its name. */
+static struct map route_rows_find(struct arena *a, const struct json *operations)
+{
+	struct map rows = { 0 };
+
+	json_foreach (op, operations) {
+		const char *route = json_get_str(op, "route");
+
+		if (!route)
+			continue;
+		struct route_row *row = map_get(&rows, span_of(route));
+
+		if (!row) {
+			row = arena_alloc(a, sizeof(*row));
+			*row = (struct route_row){ op, .is_uniform = true };
+			map_set(a, &rows, span_of(route), row);
+		}
+		row->is_uniform &= cells_are_equal(a, row->first, op);
+	}
+	return rows;
 }
 
 static void operations_print(struct cli *cli, const struct json *operations)
 {
 	struct table t = { .columns = 1 + ARRAY_LEN(columns) };
 	struct arena *a = cli->arena;
-	struct json *printed_routes = json_array(a);
+	const struct map route_rows = route_rows_find(a, operations);
 
 	table_add(a, &t, "CALL");
 	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
 		table_add(a, &t, columns[i].title);
 	json_foreach (op, operations) {
 		const char *route = json_get_str(op, "route");
+		const struct route_row *row = route ? map_get(&route_rows, span_of(route)) : NULL;
 
-		if (route && json_has_str(printed_routes, route))
-			continue;
-		if (route_is_uniform(a, operations, op)) {
-			json_add_str(a, printed_routes, route);
+		if (row && row->is_uniform) {
+			if (op != row->first)
+				continue;
 			cell_add(a, &t, arena_printf(a, "route %s", route));
 		} else {
 			cell_add(a, &t,
