@@ -46,23 +46,28 @@ static const char *text_join(
 
 static const char *words_text(struct arena *a, struct contract_words words, const char *separator)
 {
-	const char *text = "";
+	struct str text;
 
-	for (size_t i = 0; i < words.n; i++)
-		text = text_join(a, text, separator, words.at[i]);
-	return text;
+	str_init(&text, a, JSON_MAX_TEXT);
+	for (size_t i = 0; i < words.n; i++) {
+		str_add(&text, text.len > 0 ? separator : "");
+		str_add(&text, words.at[i]);
+	}
+	return text.ptr;
 }
 
 static const char *value_text(struct arena *a, const struct json *v)
 {
-	const char *text = "";
+	struct str text;
 
-	if (json_is_array(v))
-		json_foreach (element, v)
-			text = text_join(a, text, ", ", value_text(a, element));
-	if (json_is_str(v))
-		text = json_str(v);
-	return *text ? text : json_text(a, v);
+	if (!json_is_array(v))
+		return str_empty(json_str(v)) ? json_text(a, v) : json_str(v);
+	str_init(&text, a, JSON_MAX_TEXT);
+	json_foreach (element, v) {
+		str_add(&text, text.len > 0 ? ", " : "");
+		str_add(&text, value_text(a, element));
+	}
+	return text.len > 0 ? text.ptr : json_text(a, v);
 }
 
 /* ---- sources ---- */
