@@ -88,11 +88,13 @@ static void image_fill(const struct inputs *in, const struct image *image, struc
 {
 	const struct vec secrets = pull_secret_names(in, image);
 	struct arena *a = in->arena;
+	const char *ref = image_by_digest(a, image);
 
 	pod_add_pull_secrets(pod, &secrets);
-	json_set_str(a, pod->gateway, "image",
-		conf_image_on_nodes(a, &in->conf.registry, image_by_digest(a, image)));
-	json_set_str(a, pod->gateway, "imagePullPolicy", image->digest ? "IfNotPresent" : "Always");
+	json_set_str(a, pod->gateway, "image", conf_image_on_nodes(a, &in->conf.registry, ref));
+	/* A digest cannot move, so a node that has the image needs no registry. */
+	json_set_str(
+		a, pod->gateway, "imagePullPolicy", strchr(ref, '@') ? "IfNotPresent" : "Always");
 	if (in->api.image || in->rollback.entry)
 		pinned_fill(in, pod);
 }
