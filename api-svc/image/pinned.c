@@ -15,6 +15,7 @@
 #include "lib/plan/world.h"
 
 #define COPIER_VOLUME "apim-copier"
+#define COPIER_VOLUME_SIZE "4Mi" /* the program has about 1 MB */
 #define COPIER_IN_RUNTIME "/usr/bin/gateway-copy"
 #define COPIER_FOLDER "/" COPIER_VOLUME
 #define COPIER_PROGRAM COPIER_FOLDER "/gateway-copy"
@@ -75,7 +76,13 @@ static struct json *documents_container(const struct pod *pod, const struct json
 
 static void volumes_add(struct pod *pod)
 {
-	json_add(pod->volumes, pod_scratch_volume(pod, COPIER_VOLUME));
+	struct json *copier = pod_scratch_volume(pod, COPIER_VOLUME);
+
+	/* Some nodes mount their disks with noexec, but the kubelet's own tmpfs can run programs.
+	 */
+	json_set(pod->arena, copier, "emptyDir",
+		json_format(pod->arena, "{'medium':'Memory','sizeLimit':%s}", COPIER_VOLUME_SIZE));
+	json_add(pod->volumes, copier);
 	pod_mount(pod, pod_scratch_volume(pod, DOCUMENTS_VOLUME), DOCUMENTS_FOLDER, NULL);
 	pod_add_variable(pod, "GATEWAY_BUNDLE", DOCUMENTS_FILE);
 }

@@ -97,6 +97,29 @@ static void a_pinned_image_gets_only_the_copier_and_an_empty_folder(void **state
 	assert_null(served_get(s, KIND_CONFIG_MAP, "store-dockerfile"));
 }
 
+static void only_an_image_without_a_digest_is_always_pulled(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_promoted(a);
+
+	served_spec(s, arena_printf(a, "{'image':'reg:5000/test/store:tested@sha256:%064d'}", 1));
+	served_settle(s);
+	served_assert_lacks(s, served_template(s), "\"imagePullPolicy\":\"Always\"");
+	served_spec(s, "{'image':'reg:5000/test/store:tested'}");
+	served_settle(s);
+	assert_string_equal(
+		json_get_str(init_of(s, PINNED_CONTAINER), "imagePullPolicy"), "Always");
+}
+
+static void the_copier_runs_from_memory(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_promoted(a);
+
+	served_assert_has(s, served_template(s),
+		"{\"emptyDir\":{\"medium\":\"Memory\",\"sizeLimit\":\"4Mi\"},\"name\":\"apim-copier\"}");
+}
+
 static void init_containers_are_restricted_and_sized_like_the_gateway(void **state UNUSED)
 {
 	static const char *const configurations[] = { "{}", "{'clusterAssignsUserIds':'true'}",
@@ -236,6 +259,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_built_image_runs_without_init_containers),
 		cmocka_unit_test(a_pinned_image_gets_only_the_copier_and_an_empty_folder),
+		cmocka_unit_test(only_an_image_without_a_digest_is_always_pulled),
+		cmocka_unit_test(the_copier_runs_from_memory),
 		cmocka_unit_test(init_containers_are_restricted_and_sized_like_the_gateway),
 		cmocka_unit_test(a_new_runtime_replaces_the_pods_of_a_pinned_image),
 		cmocka_unit_test(a_rollback_expects_the_bundle_that_the_history_records),
