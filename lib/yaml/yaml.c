@@ -17,6 +17,8 @@
 
 #define TOO_MANY_VALUES "more than 750,000 values: split the document, or leave out examples"
 
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
 #define CORE_TAG "tag:yaml.org,2002:"
 
 /* A key of a mapping that is being read. */
@@ -395,30 +397,29 @@ static bool reader_init(struct reader *r, const char *text, size_t n)
 	return true;
 }
 
-static struct json *parse_one(
-	struct arena *a, const char *text, size_t n, struct yaml_lines *lines, struct err *err)
+/* The documents of a text. */
+struct stream {
+	struct vec documents; /* struct json * */
+	yaml_mark_t second_at;
+};
+
+static bool stream_parse_yaml(struct arena *a, struct span text, struct yaml_lines *lines,
+	struct stream *ret, struct err *err)
 {
 	AUTO(reader_done) struct reader r = { .arena = a, .lines = lines, .err = err };
-	struct json *second = NULL;
 	struct json *v = NULL;
 	yaml_mark_t at = { 0 };
 
-	if (!reader_init(&r, text, n) || !document(&r, &v, &at))
-		return NULL;
-	if (!v) {
-		err_set(err, ERR_INVALID, "line 1, column 1: the text is empty");
-		return NULL;
+	if (!reader_init(&r, text.at, text.n))
+		return false;
+	while (document(&r, &v, &at)) {
+		if (!v)
+			return true;
+		if (ret->documents.n == 1)
+			ret->second_at = at;
+		vec_add(a, &ret->documents, v);
 	}
-	if (lines)
-		yaml_lines_finish(lines);
-	r.lines = NULL;
-	if (!document(&r, &second, &at))
-		return NULL;
-	if (second) {
-		refuse(&r, &at, ERR_INVALID, "a second YAML document begins, expected only one");
-		return NULL;
-	}
-	return v;
+	return false;
 }
 
 /* libyaml refuses a few texts that are JSON: surrogate pairs, keys beyond 1024 characters. */
@@ -448,44 +449,63 @@ static bool json_has_too_many_values(const char *text, size_t n)
 	return values > YAML_MAX_VALUES;
 }
 
+static bool stream_parse(struct arena *a, struct span text, struct yaml_lines *lines,
+	struct stream *ret, struct err *err)
+{
+	const struct span body = span_from(
+		text, span_starts_nocase(text, BYTE_ORDER_MARK) ? strlen(BYTE_ORDER_MARK) : 0);
+	const bool is_json = looks_like_json(body.at, body.n);
+	struct err ignored;
+
+	if (lines && is_json && json_has_too_many_values(body.at, body.n))
+		return err_set(err, ERR_LIMIT, TOO_MANY_VALUES);
+	if (stream_parse_yaml(a, text, lines, ret, err))
+		return true;
+	struct json *v = is_json ? json_parse(a, body.at, body.n, &ignored) : NULL;
+
+	if (!v)
+		return false;
+	if (lines)
+		lines->n = 0;
+	*ret = (struct stream){ 0 };
+	vec_add(a, &ret->documents, v);
+	return true;
+}
+
 struct json *yaml_parse(
 	struct arena *a, const char *text, size_t n, struct yaml_lines **ret_lines, struct err *err)
 {
 	struct yaml_lines *lines = ret_lines ? yaml_lines_new(a) : NULL;
-	const size_t mark = n >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0; /* byte order */
-	const bool is_json = looks_like_json(text + mark, n - mark);
-	struct err ignored;
-	struct json *v;
+	struct stream s = { 0 };
 
-	if (lines && is_json && json_has_too_many_values(text, n)) {
-		err_set(err, ERR_LIMIT, TOO_MANY_VALUES);
+	if (!stream_parse(a, (struct span){ text, n }, lines, &s, err))
+		return NULL;
+	if (s.documents.n == 0) {
+		err_set(err, ERR_INVALID, "line 1, column 1: the text is empty");
 		return NULL;
 	}
-	v = parse_one(a, text, n, lines, err);
-	if (!v && is_json) {
-		v = json_parse(a, text + mark, n - mark, &ignored);
-		if (v && lines)
-			lines->n = 0;
+	if (s.documents.n > 1) {
+		err_set(err, ERR_INVALID,
+			"line %zu, column %zu: a second YAML document begins, expected only one",
+			s.second_at.line + 1, s.second_at.column + 1);
+		return NULL;
 	}
-	if (v && ret_lines)
+	if (ret_lines) {
+		yaml_lines_finish(lines);
 		*ret_lines = lines;
-	return v;
+	}
+	return s.documents.at[0];
 }
 
 struct json *yaml_parse_all(struct arena *a, const char *text, size_t n, struct err *err)
 {
-	AUTO(reader_done) struct reader r = { .arena = a, .err = err };
 	struct json *all = json_array(a);
-	struct json *v = NULL;
-	yaml_mark_t at = { 0 };
+	struct stream s = { 0 };
 
-	if (!reader_init(&r, text, n))
+	if (!stream_parse(a, (struct span){ text, n }, NULL, &s, err))
 		return NULL;
-	do {
-		if (!document(&r, &v, &at))
-			return NULL;
-		if (v && !json_is_null(v))
+	vec_foreach (struct json *, v, &s.documents)
+		if (!json_is_null(v))
 			json_add(all, v);
-	} while (v);
 	return all;
 }

@@ -27,7 +27,7 @@ enum {
 struct json *yaml_parse(struct arena *a, const char *text, size_t n, struct yaml_lines **ret_lines,
 	struct err *err) MUST_CHECK;
 
-/* All documents of a text, as a JSON array (`kubectl`-style files). */
+/* Returns the documents of a text as a JSON array, without the empty ones, or NULL on failure. */
 struct json *yaml_parse_all(
 	struct arena *a, const char *text, size_t n, struct err *err) MUST_CHECK;
 

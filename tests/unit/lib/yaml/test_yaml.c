@@ -105,6 +105,7 @@ static void one_document_is_expected(void **state)
 	(void)state;
 	reads_as("---\na: 1\n...\n", "{\"a\":1}");
 	is_refused("a: 1\n---\nb: 2\n", "line 2, column 1: a second YAML document");
+	is_refused("a: 1\n---\nb: 2\n---\nc: 3\nc: 4\n", "line 6, column 1: duplicate key");
 	is_refused("", "empty");
 	is_refused("# nothing\n", "empty");
 }
@@ -121,6 +122,10 @@ static void all_documents_come_as_a_list(void **state)
 	assert_string_equal(json_text(a, v), "[{\"a\":1},[\"b\"]]");
 	assert_string_equal(json_text(a, yaml_parse_all(a, "", 0, &err)), "[]");
 	assert_null(yaml_parse_all(a, "a: 1\n--- \n}", 12, &err));
+	text = "{\"a\": \"\\ud83d\\udea7\"}";
+	assert_string_equal(
+		json_text(a, yaml_parse_all(a, text, strlen(text), &err)), "[{\"a\":\"🚧\"}]");
+	is_refused("a: \"\\ud83d\\udea7\"", "write the character itself");
 }
 
 static void syntax_errors_name_line_and_column(void **state)
