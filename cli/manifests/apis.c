@@ -48,11 +48,8 @@ struct api_checker {
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
 	struct toolkit_diagnostics *ret)
 {
-	struct vec plain = { 0 };
+	struct vec plain = manifests_parse(a, files, manifests, ret);
 
-	vec_foreach (struct toolkit_document *, file, files)
-		if (!manifests_add(a, file, manifests))
-			vec_add(a, &plain, file);
 	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
 	return configmaps_generate(a, &plain, manifests, ret);
 }

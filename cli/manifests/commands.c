@@ -96,11 +96,11 @@ static void scan_print(const struct toolkit_scan *scan)
  * Prints the diagnostics, and returns an exit status. */
 static int files_check(struct arena *a, const struct file_options *o, const struct vec *files)
 {
-	struct toolkit_diagnostics overlay_warnings = { 0 };
+	struct toolkit_diagnostics found = { 0 };
+	struct reader r = { .a = a, .diagnostics = &found, .document = "" };
 	struct toolkit_inputs in;
 	struct vec manifests = { 0 };
-	const struct vec documents_and_overlays =
-		files_sort(a, files, &manifests, &overlay_warnings);
+	const struct vec documents_and_overlays = files_sort(a, files, &manifests, &found);
 	const struct json *policies;
 	struct toolkit_scan scan;
 	size_t apis;
@@ -115,15 +115,14 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 			.n_documents = in.n_documents,
 			.fields = policies },
 		&scan);
-	changes_note(a, "the documents", &scan.changes, &scan.diagnostics);
-	vec_foreach (struct toolkit_diagnostic *, d, &overlay_warnings.list)
-		vec_add(a, &scan.diagnostics.list, d);
-	scan.diagnostics.warnings += overlay_warnings.warnings;
-	manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
-	apis = apis_check(a, &manifests, true, &scan.diagnostics);
+	reader_add_all(&r, &scan.diagnostics, true);
+	found.notes = scan.diagnostics.notes;
+	changes_note(a, "the documents", &scan.changes, &found);
+	manifests_check(a, &manifests, TOOLKIT_WARNING, &found);
+	apis = apis_check(a, &manifests, true, &found);
 	for (size_t i = 0; i < o->n_paths; i++)
-		broken_links_warn(a, o->paths[i], &scan.diagnostics);
-	status = diagnostics_report(a, o, &scan.diagnostics);
+		broken_links_warn(a, o->paths[i], &found);
+	status = diagnostics_report(a, o, &found);
 	if (format_is_text(o))
 		scan_print(&scan);
 	if (format_is_text(o) && apis > 0)

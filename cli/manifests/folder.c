@@ -1,7 +1,5 @@
 #include "cli/manifests/folder.h"
 
-#include <string.h>
-
 #include "cli/manifests/configmaps.h"
 #include "cli/manifests/files.h"
 #include "cli/manifests/manifest.h"
@@ -10,37 +8,28 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/yaml/yaml.h"
 
-/* Parses a file, so that a broken manifest or document is not mistaken for an unused file. Without
- * manifests, errors in documents are left to toolkit build. */
-static bool file_parse(
-	struct arena *a, struct toolkit_document *file, bool has_manifests, struct err *err)
+/* The files below some paths. Both lists have struct toolkit_document. */
+struct folder {
+	struct vec texts; /* YAML and JSON */
+	struct vec scripts;
+};
+
+/* Adds the files below the path. Fails if one cannot be read, but still adds the others. */
+static bool folder_add(struct arena *a, const char *path, struct folder *f, struct err *err)
 {
-	struct err multi_document_error;
+	const struct vec below = paths_list(a, path);
+	bool ok = true;
 
-	if (str_ends(file->name, ".lua") || (!has_manifests && !strstr(file->text, "apiVersion")) ||
-		toolkit_parse(a, file, err))
-		return true;
-	if (!yaml_parse_all(a, file->text, file->n, &multi_document_error))
-		*err = multi_document_error;
-	return err_wrap(err, "%s", file->name);
-}
+	vec_foreach (const char *, name, &below) {
+		struct toolkit_document *file = arena_alloc(a, sizeof(*file));
 
-/* Returns the scripts, and the documents merged with the files that they refer to. */
-static struct vec files_assemble(struct arena *a, const struct vec *files)
-{
-	struct vec texts = { 0 };
-	struct vec all;
-
-	vec_foreach (struct toolkit_document *, file, files)
-		if (!str_ends(file->name, ".lua"))
-			vec_add(a, &texts, file);
-	all = documents_assemble(a, "", &texts, REACH_NEARBY);
-	vec_foreach (struct toolkit_document *, file, files)
-		if (str_ends(file->name, ".lua"))
-			vec_add(a, &all, file);
-	return all;
+		if (document_file_read(a, name, file, err))
+			vec_add(a, str_ends(name, ".lua") ? &f->scripts : &f->texts, file);
+		else
+			ok = false;
+	}
+	return ok;
 }
 
 /* If the manifests contain no API, adds one named "local" that uses all documents and overlays
@@ -70,46 +59,42 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 
 struct vec manifests_read_valid(struct arena *a, const char *path, bool *ret_is_complete)
 {
-	const struct vec below = paths_list(a, path);
+	struct toolkit_diagnostics syntax = { 0 };
 	struct vec manifests = { 0 };
+	struct folder f = { 0 };
+	struct err ignored;
+	const bool is_read = folder_add(a, path, &f, &ignored);
 
-	*ret_is_complete = below.n > 0;
-	vec_foreach (const char *, name, &below) {
-		struct toolkit_document file = { 0 };
-		struct err ignored;
-
-		/* An empty file may be a manifest that is being saved. */
-		if (!document_file_read(a, name, &file, &ignored) || file.n == 0 ||
-			(!manifests_add(a, &file, &manifests) &&
-				!file_parse(a, &file, true, &ignored)))
-			*ret_is_complete = false;
-	}
+	(void)manifests_parse(a, &f.texts, &manifests, &syntax);
+	*ret_is_complete = is_read && syntax.errors == 0;
 	return manifests;
+}
+
+static bool syntax_fail(const struct toolkit_diagnostic *d, struct err *err)
+{
+	return d->line > 0 ? err_set(err, ERR_INVALID, "%s: line %zu, %s", d->document, d->line,
+				     d->message)
+			   : err_set(err, ERR_INVALID, "%s: %s", d->document, d->message);
 }
 
 bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manifests,
 	struct toolkit_diagnostics *ret, struct err *err)
 {
-	struct vec files = { 0 };
+	struct toolkit_diagnostics syntax = { 0 };
+	struct folder f = { 0 };
 
-	vec_foreach (const char *, given, paths) {
-		const struct vec below = paths_list(a, given);
-
-		vec_foreach (const char *, path, &below) {
-			struct toolkit_document *file = arena_alloc(a, sizeof(*file));
-
-			if (!document_file_read(a, path, file, err))
-				return false;
-			if (!manifests_add(a, file, manifests))
-				vec_add(a, &files, file);
-		}
-	}
-	vec_foreach (struct toolkit_document *, file, &files)
-		if (!file_parse(a, file, manifests->n > 0, err))
+	vec_foreach (const char *, path, paths)
+		if (!folder_add(a, path, &f, err))
 			return false;
+	struct vec files = manifests_parse(a, &f.texts, manifests, &syntax);
+
+	if (syntax.errors > 0)
+		return syntax_fail(syntax.list.at[0], err);
 	if (manifests->n == 0)
 		return true;
-	files = files_assemble(a, &files);
+	files = documents_assemble(a, "", &files, REACH_NEARBY);
+	vec_foreach (struct toolkit_document *, script, &f.scripts)
+		vec_add(a, &files, script);
 	api_add_default(a, &files, manifests);
 	(void)configmaps_generate(a, &files, manifests, ret);
 	return true;

@@ -61,7 +61,7 @@ static bool candidates_read(struct arena *a, const char *folder, struct vec *ret
 	vec_foreach (struct toolkit_document *, file, &all)
 		if (file->n > 0)
 			vec_add(a, &files, file);
-	versions = versions_find(a, &files);
+	versions = versions_find(a, &files, diagnostics);
 	vec_foreach (const struct version *, v, &versions)
 		candidates_add(a, v, ret, diagnostics);
 	if (diagnostics->errors == 0)

@@ -1,6 +1,7 @@
 #include "cli/manifests/manifest.h"
 
 #include "cli/manifests/manifest_spec.h"
+#include "compiler/document/openapi.h"
 #include "compiler/openapi/reader.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/policy/policy.h"
@@ -11,6 +12,7 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/gzip.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
@@ -32,15 +34,45 @@ static void objects_add(struct arena *a, const char *file, const struct json *li
 	}
 }
 
-bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests)
+static bool list_has_object(const struct json *list)
 {
-	struct err ignored;
-	const struct json *all = yaml_parse_all(a, file->text, file->n, &ignored);
+	json_foreach (v, list)
+		if (json_get(v, "apiVersion") && json_get(v, "kind"))
+			return true;
+	return false;
+}
 
-	if (!json_get(json_first(all), "apiVersion") || !json_get(json_first(all), "kind"))
-		return false;
-	objects_add(a, file->name, all, manifests);
-	return true;
+/* Returns the YAML documents of a file, or reports its error and returns NULL. */
+static const struct json *file_parse(struct reader *r, struct toolkit_document *file)
+{
+	const struct json *all = NULL;
+	struct err err;
+
+	/* Unlike a comment, no text at all is the result of a failed or unfinished write. */
+	if (file->n == 0)
+		err_set(&err, ERR_INVALID, "the file is empty; write it again, or remove it");
+	else if (gzip_unpack(r->a, &file->text, &file->n, TOOLKIT_MAX_DOCUMENT_BYTES, &err))
+		all = yaml_parse_all(r->a, file->text, file->n, &err);
+	if (!all)
+		syntax_error_report(r, err.msg);
+	return all;
+}
+
+struct vec manifests_parse(struct arena *a, const struct vec *files, struct vec *manifests,
+	struct toolkit_diagnostics *ret)
+{
+	struct vec others = { 0 };
+
+	vec_foreach (struct toolkit_document *, file, files) {
+		struct reader r = { .a = a, .diagnostics = ret, .document = file->name };
+		const struct json *all = file_parse(&r, file);
+
+		if (list_has_object(all))
+			objects_add(a, file->name, all, manifests);
+		else if (json_first(all) && openapi_parse(&r, file))
+			vec_add(a, &others, file);
+	}
+	return others;
 }
 
 static const char *manifest_meta(const struct manifest *m, const char *key)

@@ -31,9 +31,11 @@ struct manifest_index manifests_index(struct arena *a, const struct vec *manifes
 /* Returns the manifests with this kind, namespace and name, in the order of their files. */
 struct vec manifests_find(const struct manifest_index *index, struct ref ref);
 
-/* Adds the file's objects to a list of struct manifest. Returns false if it holds no Kubernetes
- * objects. */
-bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
+/* Parses a list of struct toolkit_document, and adds their Kubernetes objects to a list of struct
+ * manifest. Returns the files that have something else, such as an OpenAPI document. A file with
+ * only comments has nothing, and one with a syntax error is reported and left out. */
+struct vec manifests_parse(struct arena *a, const struct vec *files, struct vec *manifests,
+	struct toolkit_diagnostics *ret);
 
 /* Reports whether the manifest is an API with the right apiVersion and a name. */
 bool manifest_is_api(const struct manifest *m);

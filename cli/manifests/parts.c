@@ -10,6 +10,7 @@
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
 
 /* The state of resolving the $refs between files. `root` is the document that is being merged. */
 struct disk {
@@ -83,6 +84,14 @@ static struct toolkit_document *file_find(void *arg, const char *path, const cha
 	return file;
 }
 
+static bool file_has_only_comments(struct arena *a, const struct toolkit_document *file)
+{
+	struct err ignored;
+	const struct json *all = yaml_parse_all(a, file->text, file->n, &ignored);
+
+	return file->n > 0 && all && !json_first(all);
+}
+
 /* Returns true for a whole document, and false for a fragment that is meant to be included by $ref.
  * A file with a syntax error or a misspelt "openapi" counts as a document, so that its error is
  * reported. */
@@ -92,7 +101,9 @@ static bool file_is_document(const struct disk *d, const struct toolkit_document
 
 	if (is_part)
 		return file_has_version(file) && json_first(json_get(file->root, "paths"));
-	return !file->root || file_has_version(file) || json_get(file->root, "paths") ||
+	if (!file->root)
+		return !file_has_only_comments(d->a, file);
+	return file_has_version(file) || json_get(file->root, "paths") ||
 	       json_get(file->root, "info") || json_get(file->root, "overlay");
 }
 

@@ -17,13 +17,15 @@ static void documents_add(struct arena *a, const struct vec *files, struct vec *
 		vec_add(a, versions, v);
 }
 
-struct vec versions_find(struct arena *a, const struct vec *files)
+struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret)
 {
+	struct toolkit_diagnostics found = { 0 };
 	struct vec *manifests = arena_alloc(a, sizeof(*manifests)), versions = { 0 };
-	const struct vec plain =
-		files_sort(a, files, manifests, &(struct toolkit_diagnostics){ 0 });
+	const struct vec plain = files_sort(a, files, manifests, &found);
 	struct manifest_set *set = arena_alloc(a, sizeof(*set));
 
+	reader_add_all(
+		&(struct reader){ .a = a, .diagnostics = ret, .document = "" }, &found, false);
 	*set = (struct manifest_set){ a, .manifests = manifests };
 	vec_foreach (const struct manifest *, m, manifests) {
 		if (!manifest_is_api(m))

@@ -28,8 +28,9 @@ struct version {
 	const struct inputs *resolved;
 };
 
-/* Returns a struct version for each API in a list of struct toolkit_document. */
-struct vec versions_find(struct arena *a, const struct vec *files);
+/* Returns a struct version for each API in a list of struct toolkit_document, and reports the files
+ * with syntax errors. */
+struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret);
 
 /* Reads the version's documents and settings into `a`, so that a caller with many versions need not
  * hold all of them. The diagnostics use the arena of versions_find. */

@@ -42,7 +42,7 @@
 /* ---- the text ---- */
 
 /* The parser's message begins with the line, which a diagnostic has a place of its own for. */
-static void tell_syntax(struct reader *r, const char *message)
+void syntax_error_report(struct reader *r, const char *message)
 {
 	size_t before = r->diagnostics->list.n;
 	size_t line = 0;
@@ -107,7 +107,7 @@ bool openapi_parse(struct reader *r, struct toolkit_document *d)
 	} else if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES) {
 		reader_refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
 	} else {
-		tell_syntax(r, err.msg);
+		syntax_error_report(r, err.msg);
 	}
 	return d->root != NULL;
 }

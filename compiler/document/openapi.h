@@ -4,6 +4,9 @@
 
 #include "compiler/openapi/model.h"
 
+/* Reports the message of a failed parse as a diagnostic with its line. */
+void syntax_error_report(struct reader *r, const char *message);
+
 /* Works like toolkit_parse, but reports errors as diagnostics. Sets the root and the lines of r. */
 bool openapi_parse(struct reader *r, struct toolkit_document *d);
 

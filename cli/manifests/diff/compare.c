@@ -45,9 +45,12 @@ static void versions_compare(struct arena *a, const struct version *before,
 void compare_files(struct arena *a, const struct vec *before, const struct vec *after,
 	struct toolkit_diagnostics *ret)
 {
-	const struct vec olds = versions_find(a, before), news = versions_find(a, after);
+	const struct vec olds = versions_find(a, before, ret);
+	const struct vec news = versions_find(a, after, ret);
 	const struct map successors = versions_index(a, &news);
 
+	if (ret->errors > 0)
+		return; /* the objects of a broken file would look removed */
 	if (olds.n == 0 || news.n == 0) {
 		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
 			"NotCompared", (struct place){ .path = "" },

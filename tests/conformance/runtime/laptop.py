@@ -299,6 +299,20 @@ def a_laptop_takes_access_away_beside_a_mistake(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
+@pytest.mark.story(variants=[("{name}, beside manifests", True), ("{name}, beside a document", False)])
+def a_laptop_skips_a_file_that_is_commented_out(world, _, has_manifests):
+    folder = manifests(world, f"comments-{has_manifests}")
+    (folder / "old.yaml").write_text("".join(f"# {line}\n" for line in API.splitlines()))
+    if not has_manifests:
+        (folder / "api.yaml").unlink()
+        (folder / "securities.yaml").unlink()
+        whole = json.loads(document())
+        (folder / "openapi.json").write_text(json.dumps(whole | {"paths": {"/open": whole["paths"]["/open"]}}))
+    gateway = serve(world, folder)
+    assert get(gateway, "/orders/open")[0] == 200
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
 @pytest.mark.story
 def a_laptop_waits_for_the_first_valid_state(world, _):
     folder = manifests(world, "late")

@@ -272,6 +272,58 @@ s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks,
 END
 }
 
+test_a_typo_in_any_object_has_its_own_cause_and_line() {
+	local line edit cause
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated valid
+	while IFS='|' read -r line edit cause; do
+		generated broken
+		sed -i "$line$edit" broken/api.yaml
+		fails_with 1 "broken/api.yaml:$line: $cause" toolkit check broken
+		fails_with 1 "broken/api.yaml:$line: $cause" toolkit diff valid broken
+		fails_with 1 "broken/api.yaml:$line: $cause" toolkit diff broken valid
+		fails_with 1 "broken/api.yaml: line $line, $cause" apictl explain -f broken
+	done <<'END'
+6|s/^  /\t/|column 1: not YAML: the line begins with a tab
+19|s/^/\t/|column 1: not YAML: the line begins with a tab
+18|s/$/: x/|column 15: not YAML: mapping values are not allowed
+19|s/.*/kind: Security/|column 1: duplicate key "kind", first on line 18
+END
+}
+
+test_a_broken_file_beside_a_valid_api_is_not_compared_as_removed() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated old && generated new
+	printf 'apiVersion: v1\nkind: [\n' >new/limits.yaml
+	fails_with 1 'new/limits.yaml:3: column 1: not YAML' toolkit diff old new
+}
+
+test_a_file_with_only_comments_has_no_objects() {
+	local text
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated old && generated new
+	for text in "$(sed 's/^/# /' old/api.yaml)" $'---\n# Source: orders/templates/old.yaml' ''; do
+		echo "$text" >new/old.yaml
+		same "$(toolkit check old 2>&1)" "$(toolkit check new 2>&1)"
+		same "" "$(toolkit diff old new --strict 2>&1)"
+		apictl explain -f new | grep /status
+		fails_with 1 'found no OpenAPI document and no API' toolkit check new/old.yaml
+	done
+	: >new/old.yaml
+	fails_with 1 'new/old.yaml: the file is empty' toolkit check new
+}
+
+test_a_json_manifest_may_have_an_escaped_emoji() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >api.json <<'END'
+{"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "sign"},
+ "spec": {"routes": [{"path": "/*", "open": true, "respond": {"status": 503, "body": "Closed \ud83d\udea7"}}]}}
+END
+	toolkit check api.json --strict
+	toolkit diff api.json api.json --strict
+	apictl explain sign GET /a -f api.json | grep 'Closed 🚧'
+}
+
 test_a_configmap_of_another_namespace_is_named() {
 	repository
 	kubectl create configmap store -n shop --from-file=apis/store.yaml --dry-run=client -o yaml >map.yaml
