@@ -139,6 +139,14 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 	return ret;
 }
 
+struct toolkit_inputs declared_read(const struct cluster *c, struct ref api)
+{
+	struct inputs *in = arena_alloc(c->arena, sizeof(*in));
+
+	cluster_read_api(c, api, in);
+	return declared_inputs(c, in);
+}
+
 /* If the inputs lack the Security `name`, adds a placeholder of type JWT, and lists the name in
  * `missing`. */
 static void security_add_placeholder(

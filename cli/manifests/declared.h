@@ -17,6 +17,10 @@ const char *declared_error(const struct inputs *in);
  * hooks is missing. */
 struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in);
 
+/* Works like declared_inputs for an API of the cluster. The result has no documents if one is
+ * missing or unreadable. */
+struct toolkit_inputs declared_read(const struct cluster *c, struct ref api);
+
 /* Adds a placeholder for each object that is missing, so that the inputs compile. Adds its
  * description to the list `missing`. */
 void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struct json *missing);

@@ -78,9 +78,7 @@ struct json *restored_record_make(
 
 /* ---- restored operations ---- */
 
-/* Returns the operations (struct routed_operation *) that only the target serves. If the newest
- * documents cannot be read, those are all. */
-static struct vec restored_list(
+struct vec restored_list(
 	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest)
 {
 	struct release old = { 0 }, fresh = { 0 };
@@ -185,6 +183,16 @@ static struct json *value_merge(
 	return merged;
 }
 
+void restored_rule_extend(struct arena *a, struct json *rules,
+	const struct routed_operation *strict, const struct guard *g)
+{
+	if (!json_get(rules, strict->name))
+		json_set(a, rules, strict->name,
+			json_format(a, "{'match':%s,'optional':true}",
+				rule_route_text(a, strict->op->method, strict->op->template)));
+	guard_value_set(a, json_sub(a, rules, strict->name), g, value_merge(a, strict->op, g));
+}
+
 /* Adds the guard to lost["<operation's name>"] for each restored operation that has lost it. */
 static void losses_add(struct arena *a, const struct toolkit_inputs *target, struct guarded *g,
 	const struct vec *restored, struct json *lost)
@@ -195,14 +203,8 @@ static void losses_add(struct arena *a, const struct toolkit_inputs *target, str
 	vec_foreach (const struct routed_operation *, o, restored) {
 		const struct routed_operation *strict = map_get(&g->release.by_key, o->key);
 
-		if (!strict || !guard_is_lost(g, strict, o))
-			continue;
-		if (!json_get(lost, o->name))
-			json_set(a, lost, o->name,
-				json_format(a, "{'match':%s,'optional':true}",
-					rule_route_text(a, o->op->method, o->op->template)));
-		guard_value_set(a, json_sub(a, lost, o->name), g->guard,
-			value_merge(a, strict->op, g->guard));
+		if (strict && guard_is_lost(g, strict, o))
+			restored_rule_extend(a, lost, strict, g->guard);
 	}
 }
 

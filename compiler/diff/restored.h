@@ -8,10 +8,23 @@
 
 #include "compiler/toolkit.h"
 
+struct guard;
+struct routed_operation;
+
 /* Returns the record for these rules of spec.operations. It keeps the guards of the earlier record
  * `before` that they no longer set, because a release may apply its rules before its documents. */
 struct json *restored_record_make(
 	struct arena *a, const struct json *rules, const struct json *before);
+
+/* Returns the operations (struct routed_operation *) that only the target serves. If the newest
+ * documents cannot be read, those are all. */
+struct vec restored_list(
+	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest);
+
+/* Adds the guard, with the value from the operation's rules, to a rule for that operation alone.
+ * `rules` has such rules by the names of their operations. */
+void restored_rule_extend(struct arena *a, struct json *rules,
+	const struct routed_operation *strict, const struct guard *g);
 
 /* Reports an error for each restored operation that lacks a guard of the record, with the rule to
  * add. A rule that sets the same field to any value is enough, unless the record has it already.

@@ -48,6 +48,7 @@ struct args {
 	const char *from; /* a namespace */
 	const char *from_context;
 	const char *to; /* a digest, or a namespace */
+	bool replace;
 	bool end;
 	bool all_namespaces;
 	bool wait;

@@ -157,14 +157,17 @@ const struct command commands[] = {
 		.verb = "promote",
 		.run = promote_run,
 		.cluster = true,
-		.flags = "name from from-context to dry-run timeout",
+		.flags = "name from from-context to replace dry-run timeout",
 		.required = "name from to",
 		.arguments = "NAME --from=NAMESPACE --to=NAMESPACE",
 		.about = "run a tested release of an API in another namespace",
 		.more = "Gives the API in the namespace of --to the documents, overlays, hooks and image of the API in\n"
 			"the namespace of --from, and waits until its gateway serves them. Routes, settings and\n"
 			"Securities are not copied. If the operator refuses the release, the command undoes it and fails.\n"
-			"--dry-run prints the objects instead, so that you can commit them to git.\n\n"
+			"It changes nothing if a new operation would lack a guard that a rule of the source gives it.\n"
+			"Without --replace, the same applies if an operation would get another backend URL from the\n"
+			"documents, or if the first promotion would drop an overlay or hook of the target.\n"
+			"--dry-run makes the same checks and prints the objects, so that you can commit them to git.\n\n"
 			"  apictl promote store --from staging --to production\n"
 			"  apictl promote store --from shop --to shop --from-context staging",
 	},

@@ -2,46 +2,18 @@
 
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cluster/publish.h"
-#include "cli/apictl/cluster/view.h"
 #include "cli/apictl/cluster/wait.h"
+#include "cli/apictl/release/checks.h"
 #include "cli/apictl/release/outcome.h"
 #include "cli/apictl/release/promotion.h"
-#include "cli/manifests/declared.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 #include "lib/json/json.h"
 #include "lib/json/merge.h"
 #include "lib/kube/kube.h"
 #include "lib/yaml/yaml.h"
-
-/* Compiles the release with the target's settings, so that most refusals come before any write. */
-static bool release_check(struct cli *cli, const struct promotion *p, struct err *err)
-{
-	struct arena *a = cli->arena;
-	struct json *maps = json_object(a);
-	const char *warnings;
-	struct view view;
-
-	if (!view_open(cli, ref_of(p->target).name, &view, err))
-		return false;
-	vec_foreach (const struct promotion_file *, f, &p->files)
-		json_set(a, maps, f->names[PROMOTION_FINAL],
-			promotion_config_map(cli, f, PROMOTION_FINAL));
-	view.config_maps = maps;
-	view.api = json_merge_patch(a, p->target, promotion_patch(a, p, PROMOTION_FINAL));
-	const struct cluster cluster = view_cluster(&view);
-	const char *errors = declared_refusal(&cluster, ref_of(p->target), &warnings);
-
-	if (view.has_failed) {
-		*err = view.err;
-		return false;
-	}
-	return !errors ||
-	       err_set(err, ERR_INVALID,
-		       "nothing was changed, because the operator would refuse this release in namespace \"%s\": %s",
-		       cli->ns, errors);
-}
 
 /* ---- a dry run ---- */
 
@@ -224,7 +196,8 @@ bool promote_between(
 	quiet.changes = json_array(target->arena);
 	if (!wait_for(source, args, WAIT_EDIT, err))
 		return err_wrap(err, "namespace \"%s\"", source->ns);
-	if (!promotion_read(source, target, args->name, &p, err) || !release_check(target, &p, err))
+	if (!promotion_read(source, target, args->name, &p, err) ||
+		!promotion_check(target, &p, args->replace, err))
 		return false;
 	if (args->dry_run) {
 		objects_print(target, &p);

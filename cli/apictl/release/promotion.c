@@ -19,6 +19,8 @@
 #define TRIAL_PREFIX "trial-"
 #define PERMANENT_PREFIX "promoted-"
 
+#define PROMOTED_MEMBER "member" /* the value of ANNOTATION_PROMOTED if no image is pinned */
+
 enum {
 	COPY_HASH_DIGITS = 10,
 };
@@ -157,6 +159,52 @@ static bool file_name(struct cli *target, const char *api, const struct names *n
 
 /* ---- reading ---- */
 
+/* Returns whether a ConfigMap of the release with this role has the value under any key. */
+static bool release_has_entry(const struct promotion *p, enum promotion_role role,
+	const char *member, const struct json *value)
+{
+	vec_foreach (const struct promotion_file *, f, &p->files)
+		json_foreach (entry, json_get(f->source, member))
+			if (f->role == role && json_equal(entry, value))
+				return true;
+	return false;
+}
+
+static bool release_has_contents(
+	const struct promotion *p, enum promotion_role role, const struct json *contents)
+{
+	json_foreach (member, contents)
+		json_foreach (entry, member)
+			if (!release_has_entry(p, role, json_key(member), entry))
+				return false;
+	return true;
+}
+
+/* Returns whether a promotion has brought the API's documents. An API that has returned to building
+ * its own images may have its own overlays and hooks again. */
+static bool api_is_promoted(const struct json *object, const struct api *api)
+{
+	return meta_annotation(object, ANNOTATION_PROMOTED) && (api->image || api->shared_gateway);
+}
+
+/* Sets p->dropped. `from` has the source's names without copies, and `named` the target's names. */
+static bool dropped_find(struct cli *target, const struct names *from, const struct names *named,
+	struct promotion *p, struct err *err)
+{
+	for (enum promotion_role role = PROMOTION_OVERLAY; role <= PROMOTION_HOOK; role++)
+		vec_foreach (char *, name, &named->of[role]) {
+			const struct json *live = NULL;
+
+			if (vec_has_str(&from->of[role], original_of_any_copy(name)))
+				continue;
+			if (!publish_get(target, KIND_CONFIG_MAP, name, &live, err))
+				return false;
+			if (!release_has_contents(p, role, contents_of(target->arena, live)))
+				vec_add(target->arena, &p->dropped, name);
+		}
+	return true;
+}
+
 static bool files_read(struct cli *source, struct cli *target, const struct api *tested,
 	struct promotion *p, struct err *err)
 {
@@ -177,7 +225,7 @@ static bool files_read(struct cli *source, struct cli *target, const struct api 
 				return false;
 			vec_add(a, &p->files, f);
 		}
-	return true;
+	return api_is_promoted(p->target, &running) || dropped_find(target, &from, &named, p, err);
 }
 
 /* Fails unless the status of `api` describes the ConfigMaps that have been read since. */
@@ -224,6 +272,7 @@ bool promotion_read(struct cli *source, struct cli *target, const char *name, st
 	const struct json *image = json_path(api, "status", "image", NULL);
 	const struct api tested = api_of(a, api);
 
+	ret->source = api;
 	if (!files_read(source, target, &tested, ret, err) || !source_check(source, api, err))
 		return false;
 	if (api_of(a, ret->target).shared_gateway)
@@ -311,8 +360,7 @@ struct json *promotion_patch(struct arena *a, const struct promotion *p, enum pr
 	struct json *patch =
 		patch_make(a, p->target, definition, json_format(a, "{'image':%s}", p->image));
 
-	if (p->image)
-		patch_annotate(a, patch, strchr(p->image, '@') + 1);
+	patch_annotate(a, patch, p->image ? strchr(p->image, '@') + 1 : PROMOTED_MEMBER);
 	return patch;
 }
 
@@ -323,7 +371,6 @@ struct json *promotion_undo_patch(struct arena *a, const struct promotion *p)
 
 	if (!json_get(spec, "definition"))
 		json_set(a, json_sub(a, patch, "spec"), "definition", json_null(a));
-	if (p->image)
-		patch_annotate(a, patch, meta_annotation(p->target, ANNOTATION_PROMOTED));
+	patch_annotate(a, patch, meta_annotation(p->target, ANNOTATION_PROMOTED));
 	return patch;
 }

@@ -34,9 +34,13 @@ struct promotion_file {
 
 struct promotion {
 	const struct json *target; /* the API before the promotion */
+	const struct json *source; /* the API that was tested */
 	const char *image;	   /* NULL for a member, which builds its own */
 	struct vec files;	   /* struct promotion_file * */
 	struct vec former_copies;  /* const char *: those that the target names now */
+	/* const char *: on a first promotion, the target's overlays and hooks whose name and
+	 * contents the source both lacks */
+	struct vec dropped;
 };
 
 /* Reads both APIs and their ConfigMaps. The source must serve its current documents. */

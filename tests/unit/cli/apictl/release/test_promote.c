@@ -22,6 +22,7 @@ static struct served *s; /* the target */
 static struct kube_ops plain;
 static const char *rejection; /* the first one that the target's status has shown */
 static char output[4096];
+static char losses[4096]; /* what the last promotion has printed to standard error */
 static struct err err;
 
 static void operator_runs(int ms UNUSED)
@@ -76,9 +77,15 @@ static bool promote_with(struct served *from, struct args args)
 	struct cli source = { .arena = s->arena, .kube = memory_kube(&from->memory), .ns = "shop" };
 	struct cli target = cli_open();
 
+	FILE *const real_stderr = stderr;
+
 	args.name = "store";
+	memset(losses, 0, sizeof(losses));
+	stderr = fmemopen(losses, sizeof(losses) - 1, "w");
 	const bool ok = promote_between(&source, &target, &args, &err);
 
+	(void)fclose(stderr);
+	stderr = real_stderr;
 	(void)fclose(target.out);
 	return ok;
 }
@@ -86,7 +93,7 @@ static bool promote_with(struct served *from, struct args args)
 static void promote(struct served *from)
 {
 	if (!promote_with(from, (struct args){ .timeout = 60 }))
-		fail_msg("%s", err.msg);
+		fail_msg("%s%s", losses, err.msg);
 	if (rejection)
 		fail_msg("the status showed: %s", rejection);
 	served_says(s, "Ready", "True");
@@ -447,6 +454,170 @@ static void a_dry_run_prints_objects_that_promote_when_they_are_applied(void **s
 	assert_runs(v1);
 }
 
+/* Fails unless the promotion and its dry run are refused with this loss, and write nothing. */
+static void assert_loses(struct served *from, bool may_replace, const char *text)
+{
+	const unsigned int writes = s->memory.writes;
+
+	for (int is_dry = 0; is_dry < 2; is_dry++) {
+		assert_false(promote_with(from,
+			(struct args){ .timeout = 60, .dry_run = is_dry, .replace = may_replace }));
+		if (!strstr(losses, text))
+			fail_msg("\"%s%s\" lacks \"%s\"", losses, err.msg, text);
+		assert_string_equal(output, "");
+	}
+	assert_int_equal(s->memory.writes, writes);
+}
+
+static void orders_document_put(struct served *cluster, const char *url, const char *more_paths)
+{
+	struct arena *a = cluster->arena;
+	const char *text = arena_printf(a,
+		"{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t, "
+		"x-wso2-production-endpoints: {urls: [\"%s\"]}, paths: {/orders: {get: {}}, %s}}",
+		url, more_paths);
+
+	served_put(cluster, "ConfigMap", "doc",
+		arena_printf(a, "'data':{'a.yaml':%s}", json_text(a, json_string(a, text))));
+}
+
+#define REFUNDS "/refunds: {post: {}}"
+#define URL "http://orders"
+
+static struct served *orders_serve(
+	struct arena *a, const char *url, const char *more_paths, const char *spec)
+{
+	struct served *cluster = sharing_new(a);
+
+	sharing_put_security(cluster, "login", SHARING_JWT("nobody"));
+	served_spec(cluster, "{'security':['login']}");
+	served_spec(cluster, spec);
+	orders_document_put(cluster, url, more_paths);
+	sharing_settle(cluster);
+	served_says(cluster, "Ready", "True");
+	return cluster;
+}
+
+#define ADMIN "{'match':'POST /refunds','optional':true,'scopes':['admin']}"
+#define RULES(rules) "{'operations':[" rules "]}"
+
+static void a_new_operation_needs_its_guard_until_the_target_has_the_rule(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(a, URL, REFUNDS, RULES(ADMIN));
+
+	s = orders_serve(a, URL, "", "{}");
+	assert_loses(tested, true,
+		"{\"match\":\"POST /refunds\",\"optional\":true,\"scopes\":[\"admin\"]}");
+	served_spec(s, RULES(ADMIN));
+	sharing_settle(s);
+	promote(tested);
+}
+
+static void an_operation_of_a_refused_edit_is_still_new(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *first = orders_serve(a, URL, "/a: {get: {}}", "{}");
+	struct served *second = orders_serve(a, URL, REFUNDS, RULES(ADMIN));
+
+	s = orders_serve(a, URL, "", "{}");
+	promote(first);
+	orders_document_put(s, URL, REFUNDS);
+	sharing_settle(s);
+	served_says(s, "Ready", "False");
+	assert_loses(second, false, "POST /t/refunds is new");
+}
+
+static void an_operation_that_a_rollback_has_removed_is_new_again(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(a, URL, REFUNDS, RULES(ADMIN));
+
+	s = orders_serve(a, URL, "", RULES(ADMIN));
+	promote(tested);
+	run(rollback_run, (struct args){ 0 });
+	served_spec(s, "{'operations':null}");
+	sharing_settle(s);
+	assert_loses(tested, false, "POST /t/refunds is new");
+}
+
+static void a_served_operation_may_have_other_guards_in_the_source(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(
+		a, URL, REFUNDS, RULES("{'match':'GET /orders','scopes':['testers']}"));
+
+	s = orders_serve(a, URL, "", "{}");
+	promote(tested);
+}
+
+static void a_document_cannot_move_calls_to_another_backend_without_the_flag(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(a, "http://orders.staging", "", "{}");
+
+	s = orders_serve(a, URL, "", "{}");
+	assert_loses(tested, false,
+		"GET /t/orders to http://orders.staging, and these now go to " URL ";");
+	assert_true(promote_with(tested, (struct args){ .timeout = 60, .replace = true }));
+	assert_string_equal(digest_of(s), digest_of(tested));
+}
+
+static void a_backend_that_the_target_names_is_no_change(void **state UNUSED)
+{
+	static const char *const specs[] = { "{'backends':[{'url':'http://own/'}]}",
+		"{'environmentVariables':['t_v1_prod_endpoint_0=http://own']}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *tested = orders_serve(a, "http://orders.staging", "", "{}");
+
+		s = orders_serve(a, URL, "", specs[i]);
+		promote(tested);
+	}
+}
+
+static void the_first_promotion_drops_no_overlay_or_hook_without_the_flag(void **state UNUSED)
+{
+	static const char *const specs[] = { "{'definition':{'overlays':['overlay']}}",
+		"{'definition':{'hooks':['own']}}",
+		"{'definition':{'hooks':['own']},'sharedGateway':'team'}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+		struct served *v2 = staging(a, "v2", "{}");
+
+		production(a, specs[i]);
+		served_put(s, "ConfigMap", "overlay", OVERLAY);
+		served_put(s, "ConfigMap", "own", "'data':{'a.lua':'local own = 1'}");
+		served_document(s, "v0", i == 0 ? "" : HOOKED);
+		sharing_settle(s);
+		served_says(s, "Ready", "True");
+		assert_loses(v1, false, i == 0 ? "ConfigMap \"overlay\"" : "ConfigMap \"own\"");
+		assert_true(promote_with(v1, (struct args){ .timeout = 60, .replace = true }));
+		promote(v2); /* which drops the hook that v1 has brought */
+	}
+}
+
+static void a_hook_with_the_sources_name_or_content_is_replaced(void **state UNUSED)
+{
+	static const char *const hooks[][2] = { { "hooks", "'data':{'a.lua':'local own = 1'}" },
+		{ "own", "'data':{'a.lua':'local v1 = 1'}" } };
+
+	for (size_t i = 0; i < ARRAY_LEN(hooks); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+
+		production(a, arena_printf(a, "{'definition':{'hooks':['%s']}}", hooks[i][0]));
+		served_put(s, "ConfigMap", hooks[i][0], hooks[i][1]);
+		served_document(s, "v0", HOOKED);
+		sharing_settle(s);
+		promote(v1);
+		assert_runs(v1);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -465,6 +636,14 @@ int main(void)
 		cmocka_unit_test(a_later_run_does_not_claim_to_undo_a_refused_promotion),
 		cmocka_unit_test(the_next_run_finishes_a_promotion_that_timed_out),
 		cmocka_unit_test(a_dry_run_prints_objects_that_promote_when_they_are_applied),
+		cmocka_unit_test(a_new_operation_needs_its_guard_until_the_target_has_the_rule),
+		cmocka_unit_test(an_operation_of_a_refused_edit_is_still_new),
+		cmocka_unit_test(an_operation_that_a_rollback_has_removed_is_new_again),
+		cmocka_unit_test(a_served_operation_may_have_other_guards_in_the_source),
+		cmocka_unit_test(a_document_cannot_move_calls_to_another_backend_without_the_flag),
+		cmocka_unit_test(a_backend_that_the_target_names_is_no_change),
+		cmocka_unit_test(the_first_promotion_drops_no_overlay_or_hook_without_the_flag),
+		cmocka_unit_test(a_hook_with_the_sources_name_or_content_is_replaced),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

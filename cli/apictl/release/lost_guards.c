@@ -1,0 +1,126 @@
+/* The release is read twice with the target's settings: with the target's rules, and with the
+ * source's. So only rules can make an operation differ, and equal rules never do. */
+#include "cli/apictl/release/lost_guards.h"
+
+#include "compiler/diff/release.h"
+#include "compiler/diff/restored.h"
+#include "compiler/guard/table.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* A new operation. */
+struct comparison {
+	struct arena *a;
+	const struct json *source_rules;
+	const struct routed_operation *tested; /* with the source's rules */
+	const struct model_operation *op;      /* with the target's rules */
+	struct json *advice;		       /* see restored_rule_extend */
+};
+
+/* Returns the rules without the settings that are no guards, which may not fit the target. */
+static struct json *rules_reduce(struct arena *a, const struct json *rules)
+{
+	struct json *reduced = json_array(a);
+
+	json_foreach (rule, rules) {
+		struct json *copy =
+			json_format(a, "{'match':%j,'optional':true}", json_get(rule, "match"));
+
+		for (size_t i = 0; guard_at(i); i++) {
+			const char *field = guard_at(i)->field;
+
+			if (field)
+				json_set(a, copy, field, json_dup(a, json_get(rule, field)));
+		}
+		json_add(reduced, copy);
+	}
+	return reduced;
+}
+
+static struct release tested_read(
+	struct arena *a, const struct toolkit_inputs *promoted, const struct json *source_rules)
+{
+	struct json *fields = promoted->fields ? json_dup(a, promoted->fields) : json_object(a);
+	struct toolkit_inputs inputs = *promoted;
+	struct release tested = { 0 };
+
+	json_set(a, fields, "operations", rules_reduce(a, source_rules));
+	inputs.fields = fields;
+	/* A guard counts even if it needs a setting that the target lacks, which is an error. */
+	(void)release_read(a, &inputs, &tested);
+	return tested;
+}
+
+/* Returns the rule of spec.operations that decides the guard, or NULL. */
+static const struct json *written_rule(const struct model_operation *op, const struct guard *g)
+{
+	const struct model_rule *rule = guard_find_rule(op, g->field, g->member);
+
+	return rule && !rule->is_derived ? rule->place.at : NULL;
+}
+
+/* Returns whether a rule of the target states the guard's field. A rule that the source has, too,
+ * is no decision about this operation, because a narrower one may override it there. */
+static bool guard_is_decided(const struct comparison *c, const struct guard *g)
+{
+	const struct json *own = written_rule(c->op, g);
+
+	if (!own)
+		return false;
+	json_foreach (rule, c->source_rules)
+		if (json_equal(json_get(rule, "match"), json_get(own, "match")) &&
+			json_equal(json_path(rule, g->field, g->member, NULL),
+				json_path(own, g->field, g->member, NULL)))
+			return false;
+	return true;
+}
+
+static void guard_advise(const struct comparison *c, const struct guard *g)
+{
+	if (written_rule(c->tested->op, g) && !guard_is_decided(c, g))
+		restored_rule_extend(c->a, c->advice, c->tested, g);
+}
+
+/* An operation that needs no credentials also lacks their scopes and claims, which the table does
+ * not list separately. Only a rule for this operation alone decides that for all of them. */
+static void credentials_advise(const struct comparison *c, const struct guard *lost)
+{
+	if (guard_is_decided(c, lost) && guard_is_set_alone(c->op, lost->field, NULL))
+		return;
+	for (size_t i = 0; guard_at(i); i++)
+		if (guard_at(i)->flags & GUARD_OF_CREDENTIALS)
+			guard_advise(c, guard_at(i));
+}
+
+struct vec lost_guards_find(struct arena *a, const struct toolkit_inputs *served,
+	const struct toolkit_inputs *promoted, const struct json *source_rules)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct vec added = restored_list(scratch, promoted, served);
+	const struct release tested = tested_read(scratch, promoted, source_rules);
+	struct vec messages = { 0 };
+
+	vec_foreach (const struct routed_operation *, o, &added) {
+		const struct comparison c = { scratch, source_rules,
+			map_get(&tested.by_key, o->key), o->op, json_object(scratch) };
+
+		/* Routes are the target's own, and no part of the release. */
+		if (!c.tested || o->op->route || operation_is_closed(o->op))
+			continue;
+		const struct guard_pair pair = { c.tested->model, o->model, c.tested->op, o->op,
+			&promoted->settings };
+
+		for (const struct guard *g = NULL; (g = guard_next_weakened(&pair, g));)
+			if (g->flags & GUARD_OF_CREDENTIALS && !o->op->secured)
+				credentials_advise(&c, g);
+			else
+				guard_advise(&c, g);
+		json_foreach (rule, c.advice)
+			vec_add(a, &messages,
+				arena_printf(a,
+					"%s is new, and would lack a guard that a rule of the source gives it; add the rule %s to the end of the target's spec.operations, with other values if you wish",
+					o->name, json_text(scratch, rule)));
+	}
+	return messages;
+}
