@@ -1,6 +1,5 @@
-/* The nginx output filters for all responses. The header filter runs the table `steps` below, which
- * rewrites headers and applies the cache, hooks and validation. The body filter streams or buffers
- * the body, and replaces nginx's error pages with faults, the gateway's own error bodies. */
+/* The output filter for the headers of all responses. It runs the table `steps` below, which
+ * rewrites headers and applies the cache, hooks and validation. */
 #include "gateway/nginx/response.h"
 
 #include "gateway/core/auth/revoked.h"
@@ -24,6 +23,7 @@
 #include "gateway/nginx/proxy/response_buffer.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
+#include "gateway/nginx/response_body.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/str.h"
 
@@ -34,7 +34,6 @@ enum {
 };
 
 static ngx_http_output_header_filter_pt next_header;
-static ngx_http_output_body_filter_pt next_body;
 
 /* ---- steps ---- */
 
@@ -518,7 +517,7 @@ static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)
 
 static ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body)
 {
-	return response_send_body(r, steps_run(r, ctx), body, next_body);
+	return response_body_release(r, steps_run(r, ctx), body);
 }
 
 static ngx_int_t response_header_filter(ngx_http_request_t *r)
@@ -533,82 +532,9 @@ static ngx_int_t response_header_filter(ngx_http_request_t *r)
 	return steps_run(r, ctx);
 }
 
-/* ---- bodies ---- */
-
-/* Holds back a backend's last bytes until the end of the stream, which nginx would otherwise send
- * in a separate packet. The bytes need no copy, since nothing more is read into their buffer. */
-static ngx_int_t tail_keep(struct ctx *ctx, ngx_chain_t *in)
-{
-	ngx_pool_t *pool = ctx->request->pool;
-
-	for (; in; in = in->next) {
-		ngx_buf_t *copy = ngx_alloc_buf(pool);
-
-		if (!copy || ngx_chain_add_copy(pool, &ctx->tail, &(ngx_chain_t){ .buf = copy }) !=
-				     NGX_OK)
-			return NGX_ERROR;
-		*copy = *in->buf;
-		in->buf->pos = in->buf->last;
-	}
-	return NGX_OK;
-}
-
-/* Passes buffers on to the client. On HTTP/2 (r->stream), the last data waits for the empty
- * "special" buffer with which nginx ends the response. */
-static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
-{
-	bool is_corked;
-	ngx_int_t rc;
-
-	if (r->stream && !ctx->is_grpc && compat_upstream_is_at_last_bytes(r) &&
-		!ngx_buf_special(in->buf))
-		return tail_keep(ctx, in);
-	if (ctx->tail) {
-		if (ngx_chain_add_copy(r->pool, &ctx->tail, in) != NGX_OK)
-			return NGX_ERROR;
-		in = ctx->tail;
-		ctx->tail = NULL;
-	}
-	call_speed_up(ctx);
-	/* Cork the socket, because OpenSSL writes each TLS record separately. */
-	is_corked = client_is_tls(r) && ngx_buf_size(in->buf) > NGX_SSL_BUFSIZE &&
-		    ngx_tcp_nopush(r->connection->fd) == 0;
-	rc = next_body(r, in);
-	if (is_corked)
-		(void)ngx_tcp_push(r->connection->fd);
-	return rc;
-}
-
-static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
-{
-	struct ctx *ctx = ctx_get(r);
-
-	if (!in || !ctx)
-		return next_body(r, in);
-	for (const ngx_chain_t *c = in; c; c = c->next)
-		if (c->buf->last_buf)
-			ctx->has_whole_body = true;
-	if (ctx->features[FEATURE_METER])
-		meter_feed(ctx, in);
-	if (!ctx->is_page)
-		return ctx->features[FEATURE_RESPONSE_BUFFER]
-			       ? response_buffer_filter(r, ctx, in, body_stream)
-			       : body_stream(r, ctx, in);
-	/* Discard nginx's error page, and send the gateway's fault once in its place. */
-	for (; in; in = in->next) {
-		in->buf->pos = in->buf->last;
-		in->buf->file_pos = in->buf->file_last;
-	}
-	if (ctx->page_sent)
-		return next_body(r, NULL);
-	ctx->page_sent = true;
-	return response_send_body(r, NGX_OK, ctx->page, next_body);
-}
-
 void response_init(void)
 {
 	next_header = ngx_http_top_header_filter;
 	ngx_http_top_header_filter = response_header_filter;
-	next_body = ngx_http_top_body_filter;
-	ngx_http_top_body_filter = response_body_filter;
+	response_body_init();
 }
