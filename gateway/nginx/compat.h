@@ -140,8 +140,8 @@ bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 /* Returns whether the body has been sent, and no further attempt will send it again. */
 bool compat_upstream_is_done_with_body(const ngx_http_request_t *r);
 
-/* Returns whether the whole body has reached the backend's machine. Call it from a header filter.
- */
+/* Returns whether the whole body has reached the backend's machine. Call it after a response has
+ * arrived, while the connection is open. */
 bool compat_upstream_has_delivered_body(const ngx_http_request_t *r);
 
 /* Makes proxy_pass stream a body of which a part has been read, beginning with the buffers of

@@ -47,6 +47,7 @@ struct ctx {
 	/* The state in which the last attempt at a backend ended. */
 	bool backend_has_timed_out;
 	bool client_was_connected;
+	bool is_upload_lost; /* see body/delivery.h */
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;

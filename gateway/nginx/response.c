@@ -9,7 +9,7 @@
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
-#include "gateway/nginx/body/hold.h"
+#include "gateway/nginx/body/delivery.h"
 #include "gateway/nginx/body/unread_body.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
@@ -153,39 +153,6 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_OK;
 	ctx->has_limit_headers = backend_limit_is_nearer(r, l) || limit_headers_set(r, ctx, l);
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;
-}
-
-/* Discards the backend's response in favour of an error, and gives the log its remedy. A step
- * returns the result. */
-static ngx_int_t response_refuse(struct ctx *ctx, enum refusal_id refusal, const char *remedy)
-{
-	ngx_http_clean_header(ctx->request);
-	ctx->error = refusal;
-	ctx->verdict.detail = remedy;
-	return refusals[refusal].status;
-}
-
-/* Returns whether the backend reports a finished success. A stream may begin at any time, and a
- * refusal or a redirect to a login needs no body. */
-static bool response_is_complete_success(const ngx_http_request_t *r)
-{
-	return r->headers_out.status == NGX_HTTP_NO_CONTENT ||
-	       (r->headers_out.status / 100 == 2 && r->headers_out.content_length_n >= 0);
-}
-
-/* Frees the request's body if the backend has received it, and otherwise keeps sending it. The gRPC
- * module does the latter by itself. */
-static ngx_int_t upload_finish(ngx_http_request_t *r, struct ctx *ctx)
-{
-	if (hold_has_become_stream(ctx) && response_is_complete_success(r) &&
-		!compat_upstream_has_delivered_body(r))
-		return response_refuse(ctx, REFUSAL_BODY_NOT_READ,
-			"the body was sent in chunks: set bufferRequests to true if the backend needs a Content-Length, or to false if it may respond early");
-	if (compat_upstream_has_sent_body(r))
-		body_drop_sent(ctx);
-	else if (!r->cached && !ctx->is_grpc)
-		compat_upstream_upload_continue(r, ctx->arena);
-	return NGX_OK;
 }
 
 /* A backend that leaves a download to its proxy sends no body, often without declaring a length.
@@ -470,7 +437,7 @@ static const struct {
 	{ error_replace, ALL },
 	{ limit_headers_add, ALL },
 	{ upstream_complete_refusal, ALL },
-	{ upload_finish, BACKENDS },
+	{ delivery_continue, BACKENDS },
 	{ accel_redirect_refuse, BACKENDS },
 	{ meter_begin, BACKENDS },
 	{ cache_apply, BACKENDS },

@@ -1,5 +1,6 @@
 #include "gateway/nginx/response_body.h"
 
+#include "gateway/nginx/body/delivery.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/limit/meter.h"
@@ -53,6 +54,16 @@ static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t
 	return rc;
 }
 
+/* Withholds the end of a successful response whose backend has not received the request's body.
+ * NGX_ERROR closes the connection without the last chunk, or resets the HTTP/2 stream. */
+static ngx_int_t body_cut_off(ngx_http_request_t *r, struct ctx *ctx)
+{
+	delivery_record_loss(ctx);
+	return response_buffer_is_holding(ctx)
+		       ? response_buffer_refuse(r, ctx, REFUSAL_BODY_NOT_READ)
+		       : NGX_ERROR;
+}
+
 static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 {
 	struct ctx *ctx = ctx_get(r);
@@ -62,6 +73,8 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	for (const ngx_chain_t *c = in; c; c = c->next)
 		if (c->buf->last_buf)
 			ctx->has_whole_body = true;
+	if (ctx->is_upload_lost && ctx->has_whole_body && !ctx->refusal)
+		return body_cut_off(r, ctx);
 	if (ctx->features[FEATURE_METER])
 		meter_feed(ctx, in);
 	if (!ctx->is_page)

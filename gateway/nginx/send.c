@@ -131,3 +131,11 @@ ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal)
 	ctx->request->content_handler = response_send_verdict;
 	return NGX_DECLINED;
 }
+
+ngx_int_t response_refuse(struct ctx *ctx, enum refusal_id refusal, const char *remedy)
+{
+	ngx_http_clean_header(ctx->request);
+	ctx->error = refusal;
+	ctx->verdict.detail = remedy;
+	return refusals[refusal].status;
+}

@@ -7,6 +7,10 @@
 /* Refuses the request. A step of request.c returns the result. */
 ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal);
 
+/* Discards the backend's response in favour of an error, and gives the log its remedy. A step of
+ * response.c returns the result. */
+ngx_int_t response_refuse(struct ctx *ctx, enum refusal_id refusal, const char *remedy);
+
 /* These send a complete response from a content handler. The rest of the request's body is read and
  * dropped. */
 ngx_int_t response_send(

@@ -98,7 +98,7 @@ static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const struct vio
 	return send_fault(r, ctx, &fault);
 }
 
-static ngx_int_t hook_failed(ngx_http_request_t *r, struct ctx *ctx, enum refusal_id refusal)
+ngx_int_t response_buffer_refuse(ngx_http_request_t *r, struct ctx *ctx, enum refusal_id refusal)
 {
 	struct verdict fault = { 0 };
 
@@ -107,6 +107,11 @@ static ngx_int_t hook_failed(ngx_http_request_t *r, struct ctx *ctx, enum refusa
 }
 
 /* ---- holding ---- */
+
+bool response_buffer_is_holding(const struct ctx *ctx)
+{
+	return buffer_of(ctx) && buffer_of(ctx)->state == BUFFER_HELD;
+}
 
 /* nginx closes the connection whatever happens here, so the answer goes out now. */
 static void send_backend_failure(ngx_http_request_t *r, struct ctx *ctx)
@@ -246,10 +251,10 @@ static ngx_int_t held_finish(ngx_http_request_t *r, struct ctx *ctx)
 	if (b->validation.check.schema)
 		return validate(r, ctx);
 	if (coding_of(r).n > 0)
-		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_CODED);
+		return response_buffer_refuse(r, ctx, REFUSAL_HOOK_RESPONSE_CODED);
 	refusal = hook_answer(r, apim_of(r), ctx, &b->body, HOOK_SEES_ALL);
 	if (refusal)
-		return hook_failed(r, ctx, refusal);
+		return response_buffer_refuse(r, ctx, refusal);
 	ngx_http_clear_content_length(r);
 	r->headers_out.content_length_n = (off_t)b->body.n;
 	return validation_prepare(r, ctx) ? validate(r, ctx) : b->release(r, ctx, body_of(b));
@@ -274,7 +279,7 @@ static ngx_int_t held_add(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *i
 		return is_last ? held_finish(r, ctx) : NGX_OK;
 	drop(in);
 	if (!b->validation.check.schema)
-		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
+		return response_buffer_refuse(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
 	if (status == NGX_HTTP_SERVICE_UNAVAILABLE)
 		result = body_result_of(ctx->arena, VALIDATION_ENFORCE, REFUSAL_RESPONSE_INVALID,
 			(struct violation){

@@ -19,4 +19,9 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 ngx_int_t response_buffer_filter(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in,
 	ngx_int_t (*pass)(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in));
 
+bool response_buffer_is_holding(const struct ctx *ctx);
+
+/* Sends an error in place of the response that is being held. A body filter returns the result. */
+ngx_int_t response_buffer_refuse(ngx_http_request_t *r, struct ctx *ctx, enum refusal_id refusal);
+
 #endif

@@ -10,6 +10,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/forward.h"
 #include "gateway/nginx/body/body.h"
+#include "gateway/nginx/body/delivery.h"
 #include "gateway/nginx/body/hold.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
@@ -386,6 +387,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	p->ctx->backend_has_timed_out = has_timed_out;
 	p->ctx->client_was_connected = !client->error && !client->timedout;
+	delivery_end_attempt(p->ctx);
 	if (pc->tries > 0)
 		pc->tries--;
 	/* The backend may still be processing the request, so retry only if that is configured. */

@@ -1,128 +1,32 @@
 """Without bufferRequests, a body of unknown length gets a length if it ends in time, and is otherwise streamed."""
 
 import concurrent.futures
-import contextlib
-import hashlib
-import http.client
-import http.server
-import json
 import random
-import socket
-import subprocess
-import threading
-import time
 
 import pytest
 
 from support import h2
 from support.calls import OPEN
+from support.hooks import operation
 from support.routed import PROTOCOLS, curl, serve
 from support.shared import DEDICATED_AND_MEMBER
 from support.streams import expect
 from support.traffic import ANY, url
 from support.traffic import serve as serve_document
-from support.world import PATIENCE, running, wait
-
-MIB = 1024 * 1024
-FORM = "application/x-www-form-urlencoded"
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    """Reports what it has read. /length ignores chunks as Django does, /login redirects, and /echo returns each chunk."""
-
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
-
-    def chunks(self):
-        while size := int(self.rfile.readline() or b"0", 16):
-            yield self.rfile.read(size + 2)[:-2]
-        self.rfile.readline()
-
-    def echo(self):
-        self.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
-        for data in self.chunks():
-            self.wfile.write(b"%x\r\n%s\r\n" % (len(data), data))
-        self.wfile.write(b"0\r\n\r\n")
-
-    def do_POST(self):
-        length = self.headers["Content-Length"]
-        self.server.calls.append(length)
-        with contextlib.suppress(OSError):
-            if self.path == "/echo":
-                return self.echo()
-            reads_chunks = length is None and self.path not in ("/length", "/login")
-            body = b"".join(self.chunks()) if reads_chunks else self.rfile.read(int(length or 0))
-            if self.path == "/late":
-                self.server.may_respond.wait(PATIENCE)
-            text = json.dumps({"length": length, "sha256": hashlib.sha256(body).hexdigest()}).encode()
-            status = 302 if self.path == "/login" else 200
-            self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (status, len(text), text))
-            if length is None and not reads_chunks:
-                self.rfile.read()  # closing now would reset the connection
-
-    do_PUT = do_POST
-
-
-class Uploads(http.server.ThreadingHTTPServer):
-    request_queue_size = 64
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.backends, self.calls, self.may_respond = [{"url": url(self.server_address[1])}], [], threading.Event()
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def stop(self):
-        self.may_respond.set()
-        self.shutdown()
-        self.server_close()
-
-
-@contextlib.contextmanager
-def served(world, is_member=False, **fields):
-    with running(Uploads()) as backend:
-        gateway, edit = serve(world, is_member)
-        edit({"path": "/*", "open": True}, backends=backend.backends, **fields)
-        yield gateway, backend
-
-
-def report(body, has_length):
-    return {"length": str(len(body)) if has_length else None, "sha256": hashlib.sha256(body).hexdigest()}
-
-
-def chunk(data):
-    return b"%x\r\n%s\r\n" % (len(data), data)
-
-
-def upload_begin(gateway, path, kind, data, source="127.0.0.1"):
-    client = socket.create_connection(("127.0.0.1", gateway.http), PATIENCE, (source, 0))
-    head = f"POST {path} HTTP/1.1\r\nHost: x\r\nContent-Type: {kind}\r\nTransfer-Encoding: chunked\r\n\r\n"
-    client.sendall(head.encode() + chunk(data))
-    return client
-
-
-def upload_end(client):
-    with client:
-        client.sendall(chunk(b""))
-        response = http.client.HTTPResponse(client)
-        response.begin()
-        return response.status, json.load(response)
-
-
-def trickle(gateway, protocol, path, kind, pieces, pause_s, method="POST"):
-    """Uploads the pieces with a pause between them, and returns the status and the response's JSON."""
-    command = ["curl", "-sk", "-m", str(PATIENCE), "-w", "\n%{http_code}", protocol, "-T-", "-X" + method, "-HExpect:"]
-    command += [f"-HContent-Type:{kind}", f"https://127.0.0.1:{gateway.https}{path}"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
-        for piece in pieces[:-1]:
-            client.stdin.write(piece)
-            client.stdin.flush()
-            time.sleep(pause_s)
-        text, _, status = client.communicate(pieces[-1])[0].rpartition(b"\n")
-    return int(status), json.loads(text)
-
-
-def held_bytes(gateway):
-    return gateway.metric("gateway_memory_budget_used_bytes")
+from support.uploads import (
+    FORM,
+    MIB,
+    Uploads,
+    chunk,
+    held_bytes,
+    report,
+    served,
+    trickle,
+    upload_begin,
+    upload_end,
+    upload_stall,
+)
+from support.world import running, wait
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
@@ -226,12 +130,8 @@ def a_stream_of_connect_is_never_held_and_false_holds_nothing(world, _):
 @pytest.mark.story
 def a_success_before_the_end_of_a_released_body_becomes_502(world, _):
     with served(world) as (gateway, _):
-        with (
-            upload_begin(gateway, "/length", "audio/wav", b"a") as slow,
-            upload_begin(gateway, "/login", "a/b", b"a") as login,
-        ):
+        with upload_begin(gateway, "/length", "audio/wav", b"a") as slow:
             expect(slow, b"HTTP/1.1 502")
-            expect(login, b"HTTP/1.1 302")
         for protocol in PROTOCOLS:
             status, problem = curl(gateway, protocol, "/length", body=b"x" * 9 * MIB)
             assert status == 502 and "Send its length in Content-Length" in problem["detail"]
@@ -239,6 +139,55 @@ def a_success_before_the_end_of_a_released_body_becomes_502(world, _):
             assert line["reason"] == "backend did not read the body" and "bufferRequests" in line["detail"]
     with served(world, bufferRequests=False) as (gateway, _), upload_begin(gateway, "/length", "a/b", b"a") as client:
         expect(client, b"HTTP/1.1 200")
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_redirect_that_drops_an_unread_stream_becomes_502(world, _, is_member):
+    statuses = {301: 502, 302: 502, 303: 502, 307: 307, 308: 308, 401: 401}
+    with served(world, is_member) as (gateway, _), concurrent.futures.ThreadPoolExecutor(32) as pool:
+        calls = {
+            (protocol, status): pool.submit(upload_stall, gateway, protocol, f"/status/{status}")
+            for protocol in PROTOCOLS
+            for status in statuses
+        }
+        for (protocol, status), call in calls.items():
+            assert call.result() == (statuses[status], True), (protocol, status)
+        for protocol in PROTOCOLS:
+            assert curl(gateway, protocol, "/status/303", body=b"a") == (303, report(b"a", True))
+            assert curl(gateway, protocol, "/status/303", "-da") == (303, report(b"a", True))
+    with served(world, is_member, bufferRequests=False) as (gateway, _):
+        assert [upload_stall(gateway, protocol, "/status/303") for protocol in PROTOCOLS] == [(303, True)] * 2
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_streamed_success_is_cut_off_if_it_ends_before_the_upload(world, _, is_member):
+    with served(world, is_member) as (gateway, _), concurrent.futures.ThreadPoolExecutor(32) as pool:
+        calls = {
+            (protocol, path): pool.submit(upload_stall, gateway, protocol, path)
+            for protocol in PROTOCOLS
+            for path in ("/stream/200", "/close/201", "/stream/403")
+        }
+        for (protocol, path), call in calls.items():
+            assert call.result()[1] == (path == "/stream/403"), (protocol, path)
+        for line in gateway.logged("/stream/200", 2):
+            assert line["reason"] == "backend did not read the body" and "bufferRequests" in line["detail"]
+        for protocol in PROTOCOLS:
+            body = b"1" * 9 * MIB
+            assert curl(gateway, protocol, "/read-late", body=body) == (200, report(body, False))
+        assert not any("reason" in line for line in gateway.logged("/read-late", 2))
+    with served(world, is_member, bufferRequests=False) as (gateway, _):
+        assert [upload_stall(gateway, protocol, "/stream/200") for protocol in PROTOCOLS] == [(200, True)] * 2
+    return gateway
+
+
+@pytest.mark.story
+def a_streamed_success_that_a_hook_holds_becomes_502_if_it_ends_before_the_upload(world, _):
+    hooked = operation("/stream/200", response="--! body\nresponse.body = response.body .. '!'", method="post")
+    with running(Uploads()) as backend:
+        gateway = serve_document(world, "paths:\n" + hooked, api={"backends": backend.backends})
+        assert [upload_stall(gateway, protocol, "/a/stream/200") for protocol in PROTOCOLS] == [(502, True)] * 2
     return gateway
 
 
@@ -255,19 +204,6 @@ def held_bytes_are_freed_once_they_are_sent(world, _):
         with upload_begin(gateway, "/x", FORM, b"a" * MIB):
             wait("the hold", lambda: held_bytes(gateway) == MIB)
         wait("the memory of a caller who has left", lambda: held_bytes(gateway) == 0)
-    return gateway
-
-
-@pytest.mark.story
-def holds_take_half_of_the_budget_and_one_address_not_all_of_that(world, _):
-    body, small = b"a" * 6 * MIB, b"b" * MIB
-    with served(world) as (gateway, backend):
-        clients = [upload_begin(gateway, "/x", FORM, body) for _ in range(6)]
-        wait("two bodies to be streamed", lambda: len(backend.calls) >= 2 and held_bytes(gateway) <= 24 * MIB)
-        other = upload_begin(gateway, "/x", FORM, small, source="127.0.0.2")
-        assert upload_end(other) == (200, report(small, True))
-        results = [upload_end(client) for client in clients]
-        assert all(result in ((200, report(body, True)), (200, report(body, False))) for result in results)
     return gateway
 
 
