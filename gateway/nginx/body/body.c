@@ -3,6 +3,7 @@
 #include <malloc.h>
 
 #include "gateway/core/validate/content.h"
+#include "gateway/nginx/body/pause.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/overload/fairness.h"
@@ -12,11 +13,7 @@
 enum {
 	FIRST_BYTES = 4096,
 	UNCOUNTED_BYTES = 16 * 1024, /* a small body never waits: nginx's own buffers are larger */
-	MAX_WAIT_MS = 10 * 1000,     /* for memory, all pauses of a body together */
-	RETRY_MS = 10,		     /* another worker may have returned memory */
 };
-
-static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bodies first */
 
 /* The counts to which buffered bytes are charged. */
 struct share {
@@ -39,13 +36,8 @@ struct body_state {
 	ngx_event_t *progress;
 	size_t progress_bytes; /* at its last check */
 	bool is_for_length;    /* it is read only because the backend needs its length */
-
-	/* While it waits for memory. */
-	struct ctx *ctx; /* NULL: it does not */
-	ngx_queue_t queue;
-	size_t wanted_bytes;
-	ngx_msec_t paused_at_ms;
-	ngx_msec_t waited_ms; /* in earlier pauses */
+	struct pause pause;
+	size_t wanted_bytes; /* the size that the buffer must reach before it can take more */
 };
 
 static void body_release(void *arg);
@@ -117,9 +109,7 @@ static void body_release(void *arg)
 {
 	struct ctx *ctx = arg;
 
-	if (state_of(ctx)->ctx) {
-		ngx_queue_remove(&state_of(ctx)->queue);
-	}
+	pause_cancel(&state_of(ctx)->pause);
 	if (state_of(ctx)->held > 0)
 		unhold(ctx, state_of(ctx)->held);
 	if (state_of(ctx)->progress && state_of(ctx)->progress->timer_set)
@@ -371,73 +361,38 @@ static void finish(ngx_http_request_t *r, struct ctx *ctx)
 
 /* ---- waiting for memory ---- */
 
-static void pause_end(struct body_state *s, bool has_memory)
+static bool request_body_reserve(struct ctx *ctx)
 {
-	ngx_http_request_t *r = s->ctx->request;
-	ngx_connection_t *c = r->connection;
-
-	ngx_queue_remove(&s->queue);
-	s->ctx = NULL;
-	s->waited_ms += ngx_current_msec - s->paused_at_ms;
-	ngx_http_set_log_request(c->log, r);
-	if (has_memory) {
-		ngx_add_timer(s->progress, BODY_PROGRESS_MS);
-		r->read_event_handler = read_more;
-		read_more(r);
-	} else {
-		body_drop(&s->request_body); /* the request lasts while the rest is discarded */
-		r->read_event_handler = ngx_http_block_reading;
-		ngx_http_finalize_request(r, NGX_HTTP_SERVICE_UNAVAILABLE);
-	}
-	ngx_http_run_posted_requests(c);
+	return buffer_reserve(ctx, &state_of(ctx)->request_body, state_of(ctx)->wanted_bytes);
 }
 
-/* A request that goes on may end others, so a marker keeps the place in the queue. */
-static void paused_retry(ngx_event_t *ev)
+static void request_body_resume(struct ctx *ctx)
 {
-	static ngx_queue_t marker;
-
-	for (ngx_queue_t *q = paused.next; q != &paused;) {
-		struct body_state *s = ngx_queue_data(q, struct body_state, queue);
-		const bool has_memory = buffer_reserve(s->ctx, &s->request_body, s->wanted_bytes);
-
-		ngx_queue_insert_after(q, &marker);
-		if (has_memory ||
-			s->waited_ms + (ngx_current_msec - s->paused_at_ms) >= MAX_WAIT_MS)
-			pause_end(s, has_memory);
-		q = marker.next;
-		ngx_queue_remove(&marker);
-	}
-	if (!ngx_queue_empty(&paused))
-		ngx_add_timer(ev, RETRY_MS);
+	ngx_add_timer(state_of(ctx)->progress, BODY_PROGRESS_MS);
+	ctx->request->read_event_handler = read_more;
+	read_more(ctx->request);
 }
 
-/* False: the request pauses. A new body lets those that wait try first. */
+static void request_body_drop(struct ctx *ctx)
+{
+	body_drop(&state_of(ctx)->request_body);
+}
+
+/* Makes room for the chain, or pauses the request and returns false. */
 static bool room_await(struct ctx *ctx, const ngx_chain_t *in)
 {
-	static ngx_connection_t none = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
-	static ngx_event_t retry = { .handler = paused_retry, .data = &none };
+	static const struct pause_handlers handlers = { request_body_reserve, request_body_resume,
+		request_body_drop };
 	struct body_state *s = state_of(ctx);
-	struct body_buffer *b = &s->request_body;
-	const bool is_new = b->room <= UNCOUNTED_BYTES;
+	const struct body_buffer *b = &s->request_body;
 
 	for (s->wanted_bytes = b->n; in; in = in->next)
 		s->wanted_bytes += (size_t)ngx_buf_size(in->buf);
 	if (s->wanted_bytes <= UNCOUNTED_BYTES || s->wanted_bytes > b->final_bytes ||
-		((!is_new || ngx_queue_empty(&paused)) && buffer_reserve(ctx, b, s->wanted_bytes)))
+		pause_reserve(&s->pause, ctx, &handlers, b->room <= UNCOUNTED_BYTES))
 		return true;
-	s->ctx = ctx;
-	s->paused_at_ms = ngx_current_msec;
-	if (is_new) {
-		ngx_queue_insert_tail(&paused, &s->queue);
-	} else {
-		ngx_queue_insert_head(&paused, &s->queue);
-	}
 	if (s->progress->timer_set)
 		ngx_del_timer(s->progress);
-	ctx->request->read_event_handler = ngx_http_test_reading;
-	retry.log = ngx_cycle->log;
-	ngx_post_event((&retry), &ngx_posted_events);
 	return false;
 }
 
@@ -458,8 +413,7 @@ static void read_more(ngx_http_request_t *r)
 		ngx_uint_t status = 0;
 
 		if (!room_await(ctx, in)) {
-			compat_request_body_set(r, in);
-			ngx_http_test_reading(r); /* the client may have left already */
+			pause_keep(r, in);
 			return;
 		}
 		if (!body_take(ctx, &state_of(ctx)->request_body, in, state_of(ctx)->max_bytes,
@@ -546,7 +500,7 @@ ngx_int_t body_wait_if_room(struct ctx *ctx)
 
 	body_expect(ctx, b, n);
 	/* Bodies that cannot be streamed, and already wait for memory, go first. */
-	if ((n > UNCOUNTED_BYTES && !ngx_queue_empty(&paused)) || !buffer_reserve(ctx, b, n))
+	if ((n > UNCOUNTED_BYTES && !pause_queue_is_empty()) || !buffer_reserve(ctx, b, n))
 		return NGX_OK;
 	return body_read(ctx, n);
 }

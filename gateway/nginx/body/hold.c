@@ -2,10 +2,9 @@
 
 #include "gateway/core/validate/media.h"
 #include "gateway/nginx/body/body.h"
-#include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/body/hold_memory.h"
+#include "gateway/nginx/body/pause.h"
 #include "gateway/nginx/compat.h"
-#include "gateway/nginx/overload/headroom.h"
-#include "gateway/nginx/pod_memory.h"
 
 enum {
 	MAX_HELD_BYTES = 8 * 1024 * 1024,
@@ -22,14 +21,18 @@ struct pace {
 };
 
 struct hold {
-	ngx_buf_t buf;	       /* the held bytes, which nginx consumes as it sends them */
-	size_t counted;	       /* the bytes that are charged to the pod's budget */
-	size_t *of_client;     /* the same for all holds of the caller's address */
+	ngx_buf_t buf; /* the held bytes, which nginx consumes as it sends them */
+	struct hold_memory memory;
+	struct pause pause;
+	size_t wanted_bytes;   /* the body's size with the buffers that are not taken yet */
 	size_t progress_bytes; /* the body's size at the timer's last check */
 	ngx_event_t timer;
+	ngx_msec_t period_left_ms; /* while the timer is stopped for a pause */
 	struct pace pace;
 	bool is_stream;
 };
+
+static void hold_read(ngx_http_request_t *r);
 
 static struct hold *hold_of(const struct ctx *ctx)
 {
@@ -80,36 +83,19 @@ static void memory_free(struct hold *h)
 {
 	free(h->buf.start);
 	h->buf.start = h->buf.pos = h->buf.last = h->buf.end = NULL;
-	if (h->counted > 0)
-		pod_memory_return(h->counted);
-	*h->of_client -= h->counted;
-	h->counted = 0;
+	hold_memory_return(&h->memory);
 }
 
-/* Charges n more bytes, if half of the budget stays free. An address with other holds leaves some
- * more, so that it cannot make the bodies of other callers lose their length. */
-static bool memory_take(struct hold *h, size_t n)
+/* Makes room for wanted_bytes. The first GROWTH_BYTES are not charged, because nginx's own buffers
+ * for a stream are as large. */
+static bool memory_grow(struct ctx *ctx)
 {
-	const size_t budget = pod_memory_budget();
-	const size_t spare = budget / 2 + ngx_min(*h->of_client - h->counted, budget / 32);
-
-	if (!headroom_has(n, HEADROOM_REFUSE_BUSY) || !pod_memory_take(n, spare))
-		return false;
-	*h->of_client += n;
-	h->counted += n;
-	return true;
-}
-
-/* Makes room for a body of n bytes. Its first GROWTH_BYTES are not charged, because nginx's own
- * buffers for a stream are as large. */
-static bool memory_grow(struct hold *h, size_t n)
-{
-	const size_t room = ngx_align(n, (size_t)GROWTH_BYTES);
+	struct hold *h = hold_of(ctx);
+	const size_t room = ngx_align(h->wanted_bytes, (size_t)GROWTH_BYTES);
+	const size_t max_bytes = ctx->request->reading_body ? MAX_HELD_BYTES : room;
 	const size_t used = held_bytes(h);
 
-	if (n <= (size_t)(h->buf.end - h->buf.start))
-		return true;
-	if (n > MAX_HELD_BYTES || (room > GROWTH_BYTES && !memory_take(h, room - h->counted)))
+	if (room > GROWTH_BYTES && !hold_memory_grow(&h->memory, room, max_bytes))
 		return false;
 	body_prepare_heap(room);
 	h->buf.start = h->buf.pos = realloc(h->buf.start, room);
@@ -129,18 +115,14 @@ static size_t chain_bytes(const ngx_chain_t *in)
 	return n;
 }
 
-/* Moves all bytes of the chain into the hold, or none. */
-static bool chain_take(struct hold *h, const ngx_chain_t *in)
+static void chain_take(struct hold *h, const ngx_chain_t *in)
 {
-	if (!memory_grow(h, held_bytes(h) + chain_bytes(in)))
-		return false;
 	for (; in; in = in->next) {
 		if (in->buf->last > in->buf->pos)
 			h->buf.last = ngx_cpymem(
 				h->buf.last, in->buf->pos, (size_t)(in->buf->last - in->buf->pos));
 		in->buf->pos = in->buf->last;
 	}
-	return true;
 }
 
 /* ---- after the hold ---- */
@@ -180,7 +162,7 @@ static void hold_end(struct ctx *ctx, ngx_chain_t *rest)
 		r->headers_in.content_length_n = (off_t)chain_bytes(link);
 	h->timer.handler = sent_check;
 	h->timer.cancelable = 1;
-	if (h->counted > 0)
+	if (hold_memory_bytes(&h->memory) > 0)
 		ngx_add_timer(&h->timer, SENT_CHECK_MS);
 	r->write_event_handler = ngx_http_core_run_phases;
 	ngx_http_core_run_phases(r);
@@ -188,25 +170,74 @@ static void hold_end(struct ctx *ctx, ngx_chain_t *rest)
 
 /* ---- during the hold ---- */
 
-/* Ends the request with an error. It lasts while the rest of its body is discarded. */
-static void hold_fail(struct ctx *ctx, ngx_int_t status)
+static void hold_drop(struct ctx *ctx)
 {
 	struct hold *h = hold_of(ctx);
 
 	if (h->timer.timer_set)
 		ngx_del_timer(&h->timer);
+	pause_cancel(&h->pause);
 	memory_free(h);
+}
+
+/* Ends the request with an error. It lasts while the rest of its body is discarded. */
+static void hold_fail(struct ctx *ctx, ngx_int_t status)
+{
+	hold_drop(ctx);
 	ctx->request->read_event_handler = ngx_http_block_reading;
 	ngx_http_finalize_request(ctx->request, status);
 }
 
-/* Takes what has arrived, and ends the hold if the body is complete or does not fit. */
+static void timer_stop(struct hold *h)
+{
+	const ngx_msec_int_t left_ms = (ngx_msec_int_t)(h->timer.timer.key - ngx_current_msec);
+
+	h->period_left_ms = (ngx_msec_t)ngx_max(left_ms, 0);
+	if (h->timer.timer_set)
+		ngx_del_timer(&h->timer);
+}
+
+static void hold_resume(struct ctx *ctx)
+{
+	ngx_add_timer(&hold_of(ctx)->timer, hold_of(ctx)->period_left_ms);
+	ctx->request->read_event_handler = hold_read;
+	hold_read(ctx->request);
+}
+
+/* Makes room for wanted_bytes, or pauses the request and returns false. A pause stops the timer,
+ * because the load would otherwise decide whether the body gets a length. */
+static bool room_await(struct ctx *ctx)
+{
+	static const struct pause_handlers handlers = { memory_grow, hold_resume, hold_drop };
+	struct hold *h = hold_of(ctx);
+
+	if (h->wanted_bytes <= (size_t)(h->buf.end - h->buf.start))
+		return true;
+	if (h->wanted_bytes <= GROWTH_BYTES)
+		return memory_grow(ctx);
+	if (pause_reserve(&h->pause, ctx, &handlers, hold_memory_bytes(&h->memory) == 0))
+		return true;
+	timer_stop(h);
+	return false;
+}
+
+/* Takes what has arrived, and ends the hold if the body is complete or too large. */
 static void hold_read(ngx_http_request_t *r)
 {
 	struct ctx *ctx = ctx_get(r);
-	ngx_chain_t *in = compat_request_body_take(r);
+	struct hold *h = hold_of(ctx);
 
-	while (chain_take(hold_of(ctx), in)) {
+	for (ngx_chain_t *in = compat_request_body_take(r);;) {
+		h->wanted_bytes = held_bytes(h) + chain_bytes(in);
+		if (h->wanted_bytes > MAX_HELD_BYTES) {
+			hold_end(ctx, in);
+			return;
+		}
+		if (!room_await(ctx)) {
+			pause_keep(r, in);
+			return;
+		}
+		chain_take(h, in);
 		if (!r->reading_body) {
 			hold_end(ctx, NULL);
 			return;
@@ -221,7 +252,6 @@ static void hold_read(ngx_http_request_t *r)
 		if (rc == NGX_AGAIN && !in)
 			return;
 	}
-	hold_end(ctx, in);
 }
 
 static void time_check(ngx_event_t *timer)
@@ -244,20 +274,12 @@ static void time_check(ngx_event_t *timer)
 
 static void hold_begin(ngx_http_request_t *r)
 {
-	struct hold *h = hold_of(ctx_get(r));
-
-	ngx_add_timer(&h->timer, h->pace.period_ms);
-	r->read_event_handler = hold_read;
-	hold_read(r);
+	hold_resume(ctx_get(r));
 }
 
 static void hold_free(void *ctx)
 {
-	struct hold *h = hold_of(ctx);
-
-	if (h->timer.timer_set)
-		ngx_del_timer(&h->timer);
-	memory_free(h);
+	hold_drop(ctx);
 }
 
 static ngx_int_t hold_start(struct ctx *ctx)
@@ -265,9 +287,10 @@ static ngx_int_t hold_start(struct ctx *ctx)
 	struct hold *h = ctx_state(ctx, FEATURE_HOLD, sizeof(*h), hold_free);
 
 	h->buf.memory = 1;
-	h->of_client = &budget_of(ctx->client)->unsized;
+	hold_memory_init(&h->memory, ctx);
 	h->timer = (ngx_event_t){ .handler = time_check, .data = ctx, .log = ngx_cycle->log };
 	h->pace = pace_of(ctx->request);
+	h->period_left_ms = h->pace.period_ms;
 	return body_read_unbuffered(ctx->request, hold_begin);
 }
 

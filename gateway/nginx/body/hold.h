@@ -1,9 +1,9 @@
 /* Gives a request's body of unknown length a Content-Length, unless `bufferRequests` is false. Many
  * backends take a chunked body for an empty one, while others need a stream that starts soon.
  *
- * By default, the body is held in memory. If it does not end in time, is too large or finds no
- * memory, the held bytes and the rest are streamed. With `bufferRequests: true`, body.c reads the
- * whole body or refuses it. */
+ * By default, the body is held in memory. If it does not end in time or is too large, the held
+ * bytes and the rest are streamed. A shortage of memory only pauses it (pause.h). With
+ * `bufferRequests: true`, body.c reads the whole body or refuses it. */
 #ifndef GATEWAY_NGINX_BODY_HOLD_H
 #define GATEWAY_NGINX_BODY_HOLD_H
 

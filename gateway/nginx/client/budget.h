@@ -17,7 +17,7 @@ struct budget {
 	} buckets[BUDGET_KINDS];
 	size_t uploaded;	  /* body.c: bytes of request bodies */
 	size_t held;		  /* body.c: other buffered bytes, such as responses */
-	size_t unsized;		  /* hold.c: bytes of bodies that wait for their length */
+	size_t unsized;		  /* hold_memory.c: bytes of bodies that wait for their length */
 	int64_t pending_bytes;	  /* pending.c: the memory of pending requests */
 	uint64_t validation_turn; /* validation.c: when this client was last served */
 	uint64_t last_slice;	  /* timeslice.c: when it last got a slice */

@@ -19,6 +19,7 @@ enum member_resource {
 	MEMBER_PENDING_BYTES,
 	MEMBER_UPLOADED_BYTES, /* request bodies */
 	MEMBER_HELD_BYTES,     /* other buffered bytes, such as responses */
+	MEMBER_UNSIZED_BYTES,  /* request bodies that wait for their length */
 	MEMBER_RESOURCES,
 };
 
@@ -33,6 +34,7 @@ struct worker_load {
 	_Atomic ngx_pid_t pid; /* 0 if the row is unused */
 	int64_t n_sockets;
 	int64_t promised_bytes; /* allocated for bodies, but not written yet */
+	int64_t borrowed_bytes; /* from the pool of body/hold_memory.h */
 	int64_t n_calls;
 	int64_t n_blocked; /* calls with full buffers, as last counted by relief.c */
 	int32_t calls_by_operation[OPERATION_SLOTS];
