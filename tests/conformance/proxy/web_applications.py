@@ -3,6 +3,7 @@
 curl plays the browser: it keeps cookies and follows redirects, over HTTP/1.1 and over HTTP/2 with TLS.
 """
 
+import concurrent.futures
 import contextlib
 import dataclasses
 import html
@@ -210,6 +211,24 @@ def web_applications_django_signs_in_and_reads_a_chunked_upload(world, _, prefix
             assert (groups.status, groups.url) == (200, browser.root + "/admin/auth/group/add/"), groups
             upload = browser.stream("/upload", body=UPLOAD[:2_000_000])
             assert upload.json() == {"size": 2_000_000, "url": browser.root + "/upload"}
+
+
+@pytest.mark.story(
+    variants=[
+        ("{name} from thirty clients", 30, [2_000_000, 50_000] * 150),
+        ("{name} of 7 MB from eight clients", 8, [7_000_000] * 32),
+    ]
+)
+def web_applications_django_gets_every_chunked_upload(world, _, n_clients, sizes):
+    def upload(browser, size):
+        page = browser.stream("/upload", "-H", "Content-Type: application/json", "-H", "Expect:", body=b"1" * size)
+        return page.json()["size"] if page.status == 200 else f"status {page.status}"
+
+    port = free_port()
+    with django(world, port, ""), browsers(world, "", port) as each:
+        for browser in each:
+            with concurrent.futures.ThreadPoolExecutor(n_clients) as pool:
+                assert list(pool.map(upload, [browser] * len(sizes), sizes)) == sizes, browser.protocol
 
 
 @pytest.mark.story(variants=PLACES)

@@ -10,6 +10,7 @@ settings.configure(
     ALLOWED_HOSTS=["localhost"],
     ROOT_URLCONF=__name__,
     STATIC_URL="static/",
+    DATA_UPLOAD_MAX_MEMORY_SIZE=10_000_000,
     FORCE_SCRIPT_NAME=os.environ["PREFIX"] or None,
     DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "wiki.sqlite"}},
     INSTALLED_APPS=[f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions", "messages")],
