@@ -31,8 +31,8 @@
  * - GATEWAY_PRE_STOP_SECONDS (4): how long requests are still taken after SIGTERM, until no one
  *   sends any
  * - GATEWAY_DRAIN_SECONDS (20): how long requests in progress may take after that
- * - GATEWAY_LIMIT_COUNTERS (65536): how many counters of rate limits are kept, 80 bytes each; with
- *   other replicas 240
+ * - GATEWAY_LIMIT_COUNTERS (65536): how many counters of rate limits are kept, 107 bytes each; with
+ *   other replicas 320
  * - GATEWAY_TRUSTED_PROXIES (0): how many proxies in front append to X-Forwarded-For
  * - GATEWAY_CHECK_PEER (0): 1 applies sourceRanges to the connection's address, too
  * - GATEWAY_CLIENT_BUDGET (100): percent of the usual budget of a client address; 0: no budgets

@@ -7,6 +7,20 @@
 
 enum {
 	MAX_LAG_MS = 5000, /* of a worker's clock; one that is further behind was put back */
+	/* The mean load of a bucket in a table with its stated number of counters. With 13, some
+	 * keys find both buckets full while counters come and go. */
+	MEAN_LOAD = 12,
+	/* Addresses weigh less, so that a flood of them leaves other counters evenly spread. */
+	ADDRESS_WEIGHT = 3,
+	CALLER_WEIGHT = 4,
+	LIGHT_WEIGHT = ADDRESS_WEIGHT * WINDOW_WAYS / 2, /* a lighter bucket is not half full */
+};
+
+/* What it costs to give a place to a new counter, in ascending order. */
+enum loss {
+	LOSS_NONE,
+	LOSS_ADDRESS,
+	LOSS_CALLER, /* the counter of anything but an address */
 };
 
 struct window_table {
@@ -20,13 +34,18 @@ struct window_table {
 
 static size_t buckets_for(size_t entries)
 {
-	return entries < WINDOW_WAYS ? 1 : (entries + WINDOW_WAYS - 1) / WINDOW_WAYS;
+	return entries <= WINDOW_WAYS ? 1 : (entries + MEAN_LOAD - 1) / MEAN_LOAD;
+}
+
+size_t window_table_places(size_t entries)
+{
+	return (buckets_for(entries) + 1) * WINDOW_WAYS;
 }
 
 size_t window_table_bytes(size_t entries)
 {
 	return sizeof(struct window_table) +
-	       (buckets_for(entries) + 1) * WINDOW_WAYS * sizeof(struct window_entry) +
+	       window_table_places(entries) * sizeof(struct window_entry) +
 	       directory_bytes(buckets_for(entries));
 }
 
@@ -68,9 +87,18 @@ int64_t window_now_ms(struct window_table *t, int64_t now_ms)
 	return t->latest_ms;
 }
 
-static struct window_entry *bucket(struct window_table *t, const struct window_key *key)
+static struct window_entry *bucket(struct window_table *t, uint64_t hash)
 {
-	return &t->entries[(1 + directory_ensure(directory_of(t), key->a)) * WINDOW_WAYS];
+	return &t->entries[(1 + directory_ensure(directory_of(t), hash)) * WINDOW_WAYS];
+}
+
+/* Returns the hash of a key's second bucket, which differs from its first if the table has two.
+ * Only the lower half of `b` is random in the key of an address. */
+static uint64_t second_hash(const struct window_table *t, const struct window_key *key)
+{
+	const uint32_t n_others = (uint32_t)t->n_buckets - 1;
+
+	return n_others == 0 ? 0 : key->a % t->n_buckets + 1 + (uint32_t)key->b % n_others;
 }
 
 static struct window_entry *spare_bucket(struct window_table *t)
@@ -109,16 +137,23 @@ size_t window_index(const struct window_table *t, const struct window_entry *e)
 static struct window_entry *bucket_find(struct window_entry *at, const struct window_key *key)
 {
 	for (size_t i = 0; i < WINDOW_WAYS; i++)
-		if (at[i].end_s != 0 && at[i].key.a == key->a && at[i].key.b == key->b)
+		if (at[i].key.a == key->a && at[i].key.b == key->b && at[i].end_s != 0)
 			return &at[i];
 	return NULL;
 }
 
+static struct window_entry *hash_find(
+	struct window_table *t, uint64_t hash, const struct window_key *key)
+{
+	return directory_has(directory_of(t), hash) ? bucket_find(bucket(t, hash), key) : NULL;
+}
+
 struct window_entry *window_find(struct window_table *t, const struct window_key *key)
 {
-	struct window_entry *e =
-		directory_has(directory_of(t), key->a) ? bucket_find(bucket(t, key), key) : NULL;
+	struct window_entry *e = hash_find(t, key->a, key);
 
+	if (!e)
+		e = hash_find(t, second_hash(t, key), key);
 	return e || !window_key_is_address(key) ? e : bucket_find(spare_bucket(t), key);
 }
 
@@ -130,39 +165,77 @@ static bool is_among(const struct window_entry *e, struct window_entry *const *k
 	return false;
 }
 
-static bool yields_to_address(const struct window_entry *e, int64_t now_s)
+static enum loss loss_of(const struct window_entry *e, int64_t now_s)
 {
-	return e->end_s <= now_s || window_key_is_address(&e->key);
+	if (e->end_s <= now_s)
+		return LOSS_NONE;
+	return window_key_is_address(&e->key) ? LOSS_ADDRESS : LOSS_CALLER;
 }
 
 static bool goes_first(const struct window_entry *a, const struct window_entry *b, int64_t now_s)
 {
-	if (yields_to_address(a, now_s) != yields_to_address(b, now_s))
-		return yields_to_address(a, now_s);
+	if (loss_of(a, now_s) != loss_of(b, now_s))
+		return loss_of(a, now_s) < loss_of(b, now_s);
 	if (a->end_s != b->end_s)
 		return a->end_s < b->end_s;
 	return a->count + window_others(a, WINDOW_CALLS) <
 	       b->count + window_others(b, WINDOW_CALLS);
 }
 
+/* Returns the first free place, or else the counter that is to be evicted. */
 static struct window_entry *bucket_first_to_go(
 	struct window_entry *at, struct window_entry *const *kept, size_t n_kept, int64_t now_s)
 {
 	struct window_entry *first = NULL;
 
-	for (size_t i = 0; i < WINDOW_WAYS; i++)
-		if (!is_among(&at[i], kept, n_kept) && (!first || goes_first(&at[i], first, now_s)))
-			first = &at[i];
+	for (size_t i = 0; i < WINDOW_WAYS; i++) {
+		if ((first && !goes_first(&at[i], first, now_s)) || is_among(&at[i], kept, n_kept))
+			continue;
+		first = &at[i];
+		if (loss_of(first, now_s) == LOSS_NONE)
+			break;
+	}
 	return first ? first : at; /* a request may have more counters than a bucket has places */
+}
+
+static size_t bucket_weigh(const struct window_entry *at, int64_t now_s)
+{
+	static const size_t weights[] = {
+		[LOSS_ADDRESS] = ADDRESS_WEIGHT, [LOSS_CALLER] = CALLER_WEIGHT
+	};
+	size_t weight = 0;
+
+	for (size_t i = 0; i < WINDOW_WAYS; i++)
+		weight += weights[loss_of(&at[i], now_s)];
+	return weight;
+}
+
+/* Returns the better place in the key's two buckets (two-choice hashing). A light first bucket
+ * is always chosen, so that most lookups end there. */
+static struct window_entry *place_choose(struct window_table *t, const struct window_key *key,
+	struct window_entry *const *kept, size_t n_kept, int64_t now_s)
+{
+	struct window_entry *first = bucket(t, key->a);
+	struct window_entry *a = bucket_first_to_go(first, kept, n_kept, now_s);
+	const size_t weight = bucket_weigh(first, now_s);
+
+	if (weight < LIGHT_WEIGHT && loss_of(a, now_s) == LOSS_NONE)
+		return a;
+	struct window_entry *second = bucket(t, second_hash(t, key));
+	struct window_entry *b = bucket_first_to_go(second, kept, n_kept, now_s);
+
+	if (loss_of(a, now_s) != loss_of(b, now_s) || loss_of(a, now_s) == LOSS_CALLER)
+		return goes_first(b, a, now_s) ? b : a;
+	return bucket_weigh(second, now_s) < weight ? b : a;
 }
 
 /* A place for a new counter; the other counters of the same request stay. */
 static struct window_entry *make_room(struct window_table *t, const struct window_key *key,
 	struct window_entry *const *kept, size_t n_kept, int64_t now_s)
 {
-	struct window_entry *first = bucket_first_to_go(bucket(t, key), kept, n_kept, now_s);
+	struct window_entry *first = place_choose(t, key, kept, n_kept, now_s);
 
-	if (window_key_is_address(key) && !yields_to_address(first, now_s))
+	if (window_key_is_address(key) && loss_of(first, now_s) == LOSS_CALLER)
 		first = bucket_first_to_go(spare_bucket(t), kept, n_kept, now_s);
 	t->evicted += first->end_s > now_s;
 	*first = (struct window_entry){ .key = *key };

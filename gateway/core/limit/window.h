@@ -1,10 +1,12 @@
 /* Counters of fixed windows in one block of memory that several processes may share.
  *
  * The block holds no pointers and has a fixed size. A counter is found by a key of 128 bits; it
- * belongs to one window and begins anew after its end, so nothing has to be cleaned up. Where all
- * places that a key may have are taken by windows that still run, the one that ends first makes
- * room (of those the one with the smallest count), and that is told in `evicted`: what was counted
- * there is forgotten. Flooding the table with new keys therefore costs other short windows at most,
+ * belongs to one window and begins anew after its end, so nothing has to be cleaned up.
+ *
+ * A key has two buckets, and a quarter of the places is spare, so a table holds its stated number
+ * of counters. They never move, because leases and scans refer to their index. If both buckets are
+ * full of windows that still run, the one that ends first is evicted (of those, the one with the
+ * smallest count), and its count is forgotten. A flood of new keys therefore costs short windows
  * before it costs long or busy ones.
  *
  * Anybody can call from many addresses, so their counters make room before all others, and never
@@ -23,7 +25,7 @@
 struct window_table;
 
 enum {
-	WINDOW_WAYS = 16, /* places that a key may have */
+	WINDOW_WAYS = 16, /* the places in a bucket */
 	WINDOW_USES =
 		5 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
@@ -55,7 +57,8 @@ static inline bool window_key_is_address(const struct window_key *key)
 	return key->b >> 32 == WINDOW_ADDRESS_MARK;
 }
 
-/* Rounded up to what the table can be made of. */
+/* These return the size of a table for that many counters. The first equals its window_entries. */
+size_t window_table_places(size_t entries);
 size_t window_table_bytes(size_t entries);
 
 /* Zeroed memory of that many bytes, aligned for uint64_t → an empty table. The secret is kept in it

@@ -10,7 +10,7 @@
 #include "lib/base/hash.h"
 
 enum {
-	DEFAULT_COUNTERS = 65536, /* 5 MiB */
+	DEFAULT_COUNTERS = 65536, /* 7 MiB */
 	/* How long an API waits for its stored quotas: if the bus has failed, and at most. */
 	LOAD_RETRY_MS = 1500,
 	LOAD_TIMEOUT_MS = 5000,
@@ -112,7 +112,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 static ngx_str_t *name_of(const struct apim *m)
 {
 	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
-	const char *text = arena_printf(m->arena, "apim_counters_7%s", suffix);
+	const char *text = arena_printf(m->arena, "apim_counters_8%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
 	*name = (ngx_str_t){ strlen(text), (u_char *)(uintptr_t)text };
@@ -124,7 +124,7 @@ bool counters_configure(ngx_conf_t *cf, struct apim *m)
 	size_t bytes = counter_memory_bytes(entries_of(m));
 
 	if (replicas_of(m))
-		bytes += share_memory_bytes(entries_of(m) + 2 * WINDOW_WAYS);
+		bytes += share_memory_bytes(window_table_places(entries_of(m)));
 	/* The slab allocator keeps a few bytes about every page. */
 	m->features[FEATURE_COUNTERS] = ngx_shared_memory_add(
 		cf, name_of(m), bytes + bytes / 64 + 16 * ngx_pagesize, &ngx_http_apim_module);

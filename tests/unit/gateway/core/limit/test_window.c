@@ -3,11 +3,13 @@
 #include "gateway/core/limit/window.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/hash.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 enum {
 	MINUTE = 1700000040, /* a whole one */
+	DEFAULT_COUNTERS = 65536,
 };
 
 static const unsigned char secret[WINDOW_SECRET_BYTES] = "0123456789abcde";
@@ -17,6 +19,7 @@ static const struct limit five = {
 static const struct limit hourly = {
 	.name = "hourly", .count = 1000, .unit_s = 3600, .units = 1, .over_quota = false
 };
+static const struct limit once_a_day = { .name = "once", .count = 1, .unit_s = 86400, .units = 1 };
 
 static struct window_table *table(struct arena *a, size_t entries)
 {
@@ -385,6 +388,86 @@ static void addresses_yield_to_known_callers_and_are_still_counted(void **state)
 		assert_int_equal(passing(t, &five, k, MINUTE, 9), 4);
 }
 
+/* Hashes its arguments as the gateway hashes a caller. */
+static struct window_use generated_use(
+	const struct limit *l, uint64_t seed, uint64_t number, bool is_address)
+{
+	const uint64_t input[] = { seed, number };
+	struct window_use u = { .limit = l };
+	uint64_t hash[2];
+
+	siphash(secret, input, sizeof(input), hash);
+	u.key = (struct window_key){ hash[0], hash[1] };
+	if (is_address)
+		window_key_mark_address(&u.key);
+	return u;
+}
+
+static bool use_passes(struct window_table *t, struct window_use u, int64_t now_s)
+{
+	return window_take(t, NULL, &u, 1, now_s) == 1;
+}
+
+static void a_table_holds_its_stated_number_of_quotas(void **state)
+{
+	static const struct {
+		size_t counters;
+		size_t percent_addresses;
+	} cases[] = { { 16, 0 }, { 17, 0 }, { 100, 50 }, { 1000, 0 }, { 20000, 100 }, { 20000, 50 },
+		{ DEFAULT_COUNTERS, 0 } };
+
+	for (size_t seed = 0; seed < ARRAY_LEN(cases); seed++) {
+		const size_t n = cases[seed].counters;
+		struct window_table *t = table(*state, n);
+		size_t passed = 0;
+
+		assert_int_equal(window_entries(t), window_table_places(n));
+		for (size_t i = 0; i < 2 * n; i++) {
+			const bool is_address = i % n % 100 < cases[seed].percent_addresses;
+
+			passed += use_passes(
+				t, generated_use(&once_a_day, seed, i % n, is_address), MINUTE);
+		}
+		assert_int_equal(passed, n);
+		assert_int_equal(window_table_evicted(t), 0);
+	}
+}
+
+/* In each second, as many windows come from the store as have just ended. */
+static void a_full_table_evicts_nothing_while_windows_end_and_begin(void **state)
+{
+	enum {
+		PER_SECOND = 8,
+		WINDOW_S = DEFAULT_COUNTERS / PER_SECOND,
+	};
+	struct window_table *t = table(*state, DEFAULT_COUNTERS);
+
+	for (uint64_t i = 0; i < 3 * (uint64_t)DEFAULT_COUNTERS; i++) {
+		const struct window_use u = generated_use(NULL, 1, i, false);
+		const int64_t now_s = MINUTE + (int64_t)(i / PER_SECOND);
+
+		assert_non_null(window_join(t, &u.key, now_s + WINDOW_S, now_s));
+	}
+	assert_int_equal(window_table_evicted(t), 0);
+}
+
+static void a_flood_of_addresses_leaves_room_for_the_stated_number_of_quotas(void **state)
+{
+	enum {
+		COUNTERS = 10000,
+	};
+	struct window_table *t = table(*state, COUNTERS);
+
+	for (uint64_t i = 0; i < COUNTERS; i++) {
+		for (uint64_t seed = 1; seed <= 3; seed++)
+			assert_true(use_passes(t, generated_use(&five, seed, i, true), MINUTE));
+		assert_true(use_passes(t, generated_use(&once_a_day, 0, i, false), MINUTE));
+	}
+	assert_true(window_table_evicted(t) > 0);
+	for (uint64_t i = 0; i < COUNTERS; i++)
+		assert_false(use_passes(t, generated_use(&once_a_day, 0, i, false), MINUTE));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -412,6 +495,9 @@ int main(void)
 		WITH_ARENA(weeks_months_and_years_are_the_calendars),
 		WITH_ARENA(a_running_month_keeps_its_end_and_the_next_is_the_calendars),
 		WITH_ARENA(addresses_yield_to_known_callers_and_are_still_counted),
+		WITH_ARENA(a_table_holds_its_stated_number_of_quotas),
+		WITH_ARENA(a_full_table_evicts_nothing_while_windows_end_and_begin),
+		WITH_ARENA(a_flood_of_addresses_leaves_room_for_the_stated_number_of_quotas),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
