@@ -196,7 +196,6 @@ kind: API
 metadata: {name: stock, namespace: default}
 spec: {definition: {configmapName: stock}}
 END
-k patch api stock -n default --subresource=status --type=merge -p '{"status": {"image": {"stageVersion": 7}, "portal": {"blocksSubscriptions": true}}}'
 deploy stock Stock
 blocked=$(office=$kiosk subscribe "$(api_id Stock)")
 application=$kiosk api_key >/dev/null
@@ -217,6 +216,15 @@ ask GET "/api/portal/v1/applications/$mover" -H "Authorization: Bearer $rest" | 
 gone=$(store applications '{"name": "gone"}' | jq -er .applicationId)
 office=$gone subscribe "$api"
 ask DELETE "/api/am/store/v1/applications/$gone" -H "Authorization: Bearer $rest"
+
+# ---- an application with a former owner, and a session that has ended ----
+
+sold=$(store applications '{"name": "sold"}' | jq -er .applicationId)
+office=$sold subscribe "$api"
+ask POST /auth/password -c "$TMP/admin.jar" -H "Origin: $portal" -d user=admin -d password=test-value-of-no-admin
+ask POST "/api/am/admin/v0.16/applications/$sold/change-owner?owner=group:sales" -b "$TMP/admin.jar" -H "Origin: $portal" -H 'X-Requested-With: test'
+k get portalapplications --all-namespaces -o json | jq -e '.items[].spec | select(.name == "sold").formerOwner'
+sign_out sam
 
 # ---- usage ----
 
@@ -280,6 +288,7 @@ dialogs() {
 	dialog "a token from after the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$office_token"
 	dialog "the key that is left" fromjson GET "/api/portal/v1/applications/$kiosk" "Bearer $rest"
 	dialog "a spared key" fromjson GET "/api/portal/v1/applications/$mover" "Bearer $rest"
+	dialog "a transferred application" fromjson GET "/api/am/store/v1/applications/$sold" "Bearer $rest"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "usage by client" fromjson GET "/api/portal/v1/apis/$api/clients" "Bearer $publisher"
 	dialog "the month's bill" fromjson GET "/api/portal/v1/usage/$(date -u +%Y-%m)" "Bearer $publisher"
