@@ -42,12 +42,12 @@ run_scenario() {
 	flock "$out" cat "$log"
 }
 
-# Often, because some scenarios wipe the bus. Release 687bd54 has fewer members in its events.
+# Often, because some scenarios wipe the bus.
 # A scenario's result is stored only once its events have passed, too.
 check_events() { # AFTER
 	local name stored
 	[[ -f $out/unchecked ]] || return 0
-	[[ $1 == *-687bd54 ]] || run_scenario "$here/schemas.sh" "-after-$1"
+	run_scenario "$here/schemas.sh" "-after-$1"
 	if ! grep -qs '^not ok - ' "$out/schemas-after-$1.log"; then
 		while read -r name stored; do result_store "$stored" "$name" "$out/$name.log"; done <"$out/unchecked"
 	fi

@@ -1,7 +1,8 @@
-# shellcheck shell=bash disable=SC2154 # the scenario sets $release
-# What the scenarios 62 share: a release is built and installed, its APIs get requests, and this tree replaces it.
-# Sourced after lib.sh, with $release set to a commit.
+# shellcheck shell=bash
+# What the scenarios 62 share: the previous release is built and installed, its APIs get requests, and this tree replaces it.
+# Sourced after lib.sh.
 only_locally "it installs another operator"
+release=67841496
 old=$TREE/build/$release # kept: the next run compiles nothing
 samples=$TREE/deploy/samples
 apis=(applied inventory-sc petstore-basic petstore-key petstore-rate products-pj)
@@ -12,15 +13,9 @@ in_release() { (cd "$old" && env -u MAKEFLAGS -u MAKELEVEL -u BUILD HOME="$OWN_H
 
 # release_build IMAGE...: its programs, and these images in $TMP/images.env. The other images are those of this tree.
 release_build() {
-	local formats=(tests/released/*/) flags=()
-	# Most users upgrade from the previous release, so only that one is worth the time of optimising.
-	[[ $(printf '%s\n' "${formats[@]}" | sort -V | tail -n 1) == *-${release:0:7}/ ]] || flags=('CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE')
-	# The first release does not know these folders of nginx 1.26, and its C++ needs Debian's own compiler and libstdc++.
-	[[ $release != 687bd54 ]] || flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3
-		"PATH=/usr/bin:$PATH" LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu)
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
-	in_release "${flags[@]}" make --no-print-directory -j2 all &&
-		in_release "${flags[@]}" deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
+	in_release make --no-print-directory -j2 all &&
+		in_release deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
 		sed '/^nats=/d; /^kaniko=/d' "$old/build/release/images.env" >"$TMP/images.env" &&
 		grep -E '^(nats|kaniko)=' "$B/images.env" >>"$TMP/images.env"
 }

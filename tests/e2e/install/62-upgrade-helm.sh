@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# The chart of release 224972fa is installed and used, then upgraded to this tree's chart while requests run.
+# The chart of the previous release is installed and used, then upgraded to this tree's chart while requests run.
 # full (helm): it builds that release, and every gateway twice
 # alone: it replaces the operator
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
-release=224972fa
 # shellcheck source=tests/e2e/upgrade.sh
 . tests/e2e/upgrade.sh
 story "helm upgrade replaces release $release under load without a failed request"

@@ -23,7 +23,7 @@ static const char *joined(struct arena *a, struct vec texts)
 	return all;
 }
 
-/* During an upgrade, a watcher of 687bd54 or 9274c549 may set these filters at any time. */
+/* During an upgrade, a watcher of the previous release may set these filters at any time. */
 static void consumers_have_the_filters_of_the_releases(void **state UNUSED)
 {
 	static const char *const released[][2] = {

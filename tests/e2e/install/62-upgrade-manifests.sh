@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Release 224972fa (0.9.0) serves a promoted API, a rollback, an invalid edit and a shared gateway. The administrator prepares it as the
+# The previous release serves a promoted API, a rollback, an invalid edit and a shared gateway. The administrator checks it as the
 # upgrade page says, and upgrades it to this tree while requests run.
 # full (upgrade): it builds that release
 # alone: it replaces the operator
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
-release=224972fa
 # shellcheck source=tests/e2e/upgrade.sh
 . tests/e2e/upgrade.sh
 # shellcheck source=tests/e2e/shared/members.sh
@@ -45,6 +44,14 @@ has_only_new_pods() {
 		all(.spec.containers[0].image == $runtime and .status.containerStatuses[0].ready)'
 }
 
+settings_check() {
+	same "the administrator's settings are kept" 'false 0' "$(ks get configmap apim-config -o 'jsonpath={.data.verifyHostname} {.data.apiKeyMaxSeconds}')"
+	same "so are those of the bus" 'optional open' "$(ks get configmap bus-config -o 'jsonpath={.data.tls} {.data.monitoring}')"
+	same "and the builder without root" append "$(ks get configmap controller-config -o 'jsonpath={.data.builder}')"
+	same "the build namespace still refuses root" restricted \
+		"$(kubectl get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')"
+}
+
 effects_check() { # WHEN
 	now "$1, the rollback lacks the newer operation" call 404 rolled /products/101 -H "$(bearer shop)"
 	now "the invalid edit is refused" is invalid Accepted 'False *'
@@ -58,10 +65,16 @@ effects_check() { # WHEN
 
 release_prepare operator portal toolkit gateway
 now "release $release is installed" operator_install "$old" "$TMP/images.env"
+# These values differ from those of a new installation, as in one that has been upgraded before.
+ks patch configmap apim-config -p '{"data": {"verifyHostname": "false", "apiKeyMaxSeconds": "0"}}' >/dev/null
+ks patch configmap controller-config -p '{"data": {"builder": "append"}}' >/dev/null
+ks patch configmap bus-config -p '{"data": {"tls": "optional", "monitoring": "open"}}' >/dev/null
+kubectl label namespace wso2-builds --overwrite pod-security.kubernetes.io/enforce=restricted >/dev/null
 backend
 no_limits
 k create secret generic login --from-literal="key=$shared_key" >/dev/null
-for name in by-audience by-issuer; do resource Security "$name" '{type: JWT, sharedKey: {secret: login, entry: key}}'; done
+resource Security by-audience '{type: JWT, sharedKey: {secret: login, entry: key}, audience: shop}'
+resource Security by-issuer '{type: JWT, sharedKey: {secret: login, entry: key}, claims: {iss: [login]}}'
 resource Security issued '{type: apiKey}' # one with consumers accepts no key of the portal
 consumers_set job former
 resource RateLimiting monthly '{type: advance, timeUnit: month, unitTime: 1, requestCount: {limit: 100000}, per: {claim: sub}}'
@@ -101,14 +114,7 @@ clients_start orders /products --header="api_key: $key"
 
 # ---- the preparation ----
 
-now "the new apictl lists both Securities without an audience" check_lists Security/by-audience Security/by-issuer
-stock_revision=$(revision stock) promoted_revision=$(revision promoted) invalid_revision=$(revision invalid)
-security_edit by-audience '{audience: shop}'
-security_edit by-issuer '{claims: {iss: [login]}}'
-within 180 "the release applies an audience to a member" revised stock "$stock_revision"
-within 180 "and to the promoted API" revised promoted "$promoted_revision"
-within 180 "it applies the claim iss, too" revised invalid "$invalid_revision"
-now "the new apictl then lists nothing" check_lists
+now "the new apictl lists nothing" check_lists
 edit invalid '{"operations": [{"match": "GET /products", "open": true}, {"match": "typo", "open": true}]}'
 within 60 "somebody makes an invalid edit" is invalid Accepted 'False *'
 now "which the new apictl lists" check_lists API/invalid
@@ -140,6 +146,7 @@ same "with the image that the release built" "${first_digest[staging]}" "$(k get
 within 120 "the rollback continues" is rolled RolledBack 'True *'
 same "with the same image" "${first_digest[rolled]}" "$(digest rolled)"
 effects_check "after the upgrade"
+settings_check
 now "the key that was revoked during the upgrade stays refused" call 401 orders /products -H "api_key: $leaked_key"
 now "a new key works at once" call 200 orders /products -H "api_key: $(key_get)"
 within 90 "the bill continues" has_billed_more "$billed_before"
