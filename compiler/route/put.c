@@ -61,14 +61,11 @@ static void backends_put(
 		to->backends = words_of(&all);
 }
 
-/* Returns whether the API has an authorization service, and allows encoded slashes only by default.
- */
-static bool slashes_are_kept_from_services(struct model *m)
+static bool slashes_are_allowed_by_default(struct model *m)
 {
 	const struct setting_row *row = setting_row_get(m, "x-apim-encoded-slashes");
 
-	return m->contract.authorization && setting_is_on(m, row) &&
-	       !setting_merge(m, NULL, row).value;
+	return setting_is_on(m, row) && !setting_merge(m, NULL, row).value;
 }
 
 void routes_put(struct model *m, struct contract_api *api)
@@ -78,7 +75,7 @@ void routes_put(struct model *m, struct contract_api *api)
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct path_index index = path_index_build(scratch, m);
 
-	api->keeps_slashes_from_services = slashes_are_kept_from_services(m);
+	api->has_slashes_by_default = slashes_are_allowed_by_default(m);
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
 		if (p->is_route)

@@ -15,6 +15,7 @@
 #include "gateway/core/contract/login.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/encoded_slash.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/forward.h"
 #include "gateway/core/http/backend_path.h"
@@ -319,17 +320,21 @@ static bool source_may_call_operation(struct decision *d)
 	       decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 
-/* A service may read "/admin%2Fusers" as one segment, which the backend then splits. */
-static bool path_is_clear_for_services(struct decision *d)
+/* Refuses the encoded slashes that need an explicit encodedSlashes. A service may read
+ * "/admin%2Fusers" as one segment, which the backend then splits. */
+static bool encoded_slashes_are_clear(struct decision *d)
 {
 	static const struct path_refusal refusal = { .ambiguity = AMBIGUITY_ENCODED_SLASH,
 		.obstacle = PATH_NEEDS_SETTING };
-	const struct contract_api *api = d->route.api;
 
-	if (!d->target.has_encoded_slash || !api->keeps_slashes_from_services ||
-		!operation_asks_service(api, d->verdict->operation))
+	if (!d->target.has_encoded_slash || !d->route.api->has_slashes_by_default)
 		return true;
-	return bad_path_refuse(d, &refusal, true);
+	const struct routed_call call = decision_call(d);
+
+	if (operation_asks_service(d->route.api, call.operation) ||
+		encoded_slash_leaves_routes(&call))
+		return bad_path_refuse(d, &refusal, true);
+	return true;
 }
 
 /* Returns the index of the endpoint for the caller's type of key, or SIZE_MAX if there is none. */
@@ -498,7 +503,7 @@ static bool (*const steps[])(struct decision *d) = {
 	method_exists,
 	backend_path_is_clear,
 	source_may_call_operation,
-	path_is_clear_for_services,
+	encoded_slashes_are_clear,
 	operation_has_its_guards,
 	method_override_is_safe,
 	gateway_has_room,

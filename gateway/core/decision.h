@@ -107,6 +107,13 @@ static inline const struct live_document *decision_document(const struct decisio
 	return &d->core->documents[d->route.api - d->core->contract->apis];
 }
 
+/* The verdict must have an operation. */
+static inline struct routed_call decision_call(const struct decision *d)
+{
+	return (struct routed_call){ d->a, d->core->routes, &d->target, &d->route,
+		d->verdict->operation };
+}
+
 /* The requirement's first scheme of that type. */
 bool decision_accepts(const struct decision *d, enum scheme_type type, size_t *ret);
 

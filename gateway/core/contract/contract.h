@@ -570,8 +570,7 @@ struct contract_api {
 	const struct json *error_template; /* the same, parsed by the loader */
 	bool caches_responses;		   /* for any operation; filled by the loader */
 	bool allows_encoded_slashes;
-	/* Only a default allows them, so a call that a service would judge gets 400. */
-	bool keeps_slashes_from_services;
+	bool has_slashes_by_default; /* no source has set encodedSlashes, so fewer paths pass */
 	bool allows_encoded_semicolons;
 	bool merges_slashes;
 	struct contract_path *paths;

@@ -259,7 +259,7 @@ static const struct row api_rows[] = {
 	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
 	{ "errorBody", ROW_TEXT, ONE(error_body) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
-	{ "noSlashesForServices", ROW_FLAG, ONE(keeps_slashes_from_services) },
+	{ "noSlashesForServices", ROW_FLAG, ONE(has_slashes_by_default) },
 	{ "encodedSemicolons", ROW_FLAG, ONE(allows_encoded_semicolons) },
 	{ "mergeSlashes", ROW_FLAG, ONE(merges_slashes) },
 	TRAFFIC_ROWS(traffic.),

@@ -323,6 +323,12 @@ static bool span_contains(struct span text, char c)
 	return memchr(text.at, c, text.n) != NULL;
 }
 
+bool route_has_slash_in_parameter(const struct route *route, const struct target *t)
+{
+	return t->has_encoded_slash &&
+	       span_contains(path_before_rest(route, t->path), ROUTE_ENCODED_SLASH);
+}
+
 enum ambiguity target_needs_cut(const struct target *t)
 {
 	if (t->has_encoded_backslash)

@@ -49,6 +49,9 @@ struct path_refusal {
 const struct path_refusal *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t, enum method method);
 
+/* Returns whether a "%2f" precedes the rest that the route's "*" matches, if it has one. */
+bool route_has_slash_in_parameter(const struct route *route, const struct target *t);
+
 /* Returns one of ";", "//" and "%5c" that the target contains, or AMBIGUITY_NONE. */
 enum ambiguity target_needs_cut(const struct target *t);
 

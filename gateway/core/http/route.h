@@ -47,6 +47,15 @@ struct route {
 	bool has_empty_segment; /* in the rest that the "*" of `path` matches */
 };
 
+/* A call, and the operation that takes it. */
+struct routed_call {
+	struct arena *a; /* for temporary values */
+	const struct route_table *table;
+	const struct target *target;
+	const struct route *route;
+	const struct contract_operation *operation;
+};
+
 /* Returns whether the path belongs to a route, and ends with "*". */
 bool path_is_wildcard_route(const struct contract_path *p);
 

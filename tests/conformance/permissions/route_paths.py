@@ -9,6 +9,7 @@ from support.backend import Backend
 from support.calls import call
 from support.pod import Pod
 from support.route_lists import STUB
+from support.routed import serve as serve_routes
 from support.shared import DEDICATED_AND_MEMBER
 from support.traffic import url
 from support.world import running
@@ -254,6 +255,36 @@ def a_redirect_that_adds_a_slash_leaves_that_path_to_the_next_route(world, _, is
     alone = serve(world, redirect("/notes", "/notes/"))
     expect(alone, {"GET /notes": 301, "GET /notes/": 404, "OPTIONS /notes/": 404})
     alone.stop()
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def an_encoded_slash_in_a_parameter_leads_only_to_a_published_path(world, _, is_member):
+    gateway, edit = serve_routes(world, is_member)
+    routes = [
+        {"path": path, "methods": ["GET", "POST", "DELETE"], "open": True} | fields
+        for path, fields in {
+            "/products/{id}": {},
+            "/products/{id}/photos": {"methods": ["GET", "POST"]},
+            "/products/{id}/reviews": {"backends": [{"url": "http://127.0.0.1:1"}]},
+            "/products/{id}/stock": {"backendPath": "/stock/{id}"},
+            "/tenants/{id}/files/*": {},
+            "/repos/{id}": {},
+            "/repos/*": {},
+        }.items()
+    ]
+    published = "/products/7 /products/7%2F /products/7%2fphotos /tenants/a/files/b%2Fc /repos/a%2Fb /repos/a%2F%2Fb"
+    unpublished = "/products/7%2Fcosts /products/%2F7 /products/7%2freviews /products/7%2Fstock /tenants/a%2Fb/files/c"
+    edit(*routes)
+    expect(gateway, gets(200, published) | gets(400, unpublished))
+    expect(gateway, {"DELETE /products/7%2Fphotos": 400, "POST /products/7%2Fphotos?_method=DELETE": 400})
+    assert b"encodedSlashes" in call(gateway, "/products/7%2Fcosts").body
+    for allowing in (
+        {"encodedSlashes": True},
+        {"apiPolicies": [{"name": "company", "defaults": {"encodedSlashes": True}}]},
+    ):
+        edit(*routes, **allowing)
+        expect(gateway, gets(200, f"{published} {unpublished}"))
     return gateway
 
 
