@@ -27,6 +27,7 @@
 #include "gateway/core/http/slashes.h"
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mcp/endpoint.h"
+#include "gateway/core/method_override.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/upstream/affinity.h"
 #include "gateway/core/validate/body.h"
@@ -443,6 +444,11 @@ static void forward(struct decision *d)
 	verdict_set_forward(d->a, c, &d->route, d->target.query, v);
 	if (v->operation->traffic->forwards_token)
 		v->bearer = bearer_for_backend(d);
+	if (d->request->method == METHOD_POST && d->request->body_length != 0) {
+		const struct routed_call call = decision_call(d);
+
+		v->body_overrides = method_overrides_in_body(&call);
+	}
 }
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)

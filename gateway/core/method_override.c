@@ -1,12 +1,13 @@
-/* Many frameworks run a call with another method if a header or the query names one. The gateway
- * checks the call with its real method, so it forwards such a call only if that check also covers
- * the named method. */
+#include "gateway/core/method_override.h"
+
 #include "gateway/core/contract/stricter.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/encoded_slash.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/pair.h"
 #include "gateway/core/http/reading.h"
+#include "gateway/core/override/field.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -56,41 +57,35 @@ static bool query_search(const struct decision *d, struct overrides *to)
 	return true;
 }
 
-/* Backends ignore the name's letter case, and OData calls PATCH "MERGE". */
-static enum method override_parse(struct span name)
-{
-	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-		if (span_is_nocase(name, method_name((enum method)m)))
-			return (enum method)m;
-	return span_is_nocase(name, "MERGE") ? METHOD_PATCH : METHOD_OTHER;
-}
-
 /* Routes the call with another method. Returns its operation, or NULL if routing refuses it. */
 static const struct contract_operation *call_route(
-	const struct decision *d, enum method method, struct route *ret)
+	const struct routed_call *call, enum method method, struct route *ret)
 {
-	route_find(d->core->routes, &d->target, ret);
-	route_fall_through(d->core->routes, &d->target, method, ret);
+	route_find(call->table, call->target, ret);
+	route_fall_through(call->table, call->target, method, ret);
 	if (!ret->path || ret->path->hidden & method ||
-		route_refusal(d->a, d->core->routes, ret, &d->target, method))
+		route_refusal(call->a, call->table, ret, call->target, method))
 		return NULL;
 	const struct contract_operation *op = path_operation(ret->path, method);
+	const struct routed_call named = { call->a, call->table, call->target, ret, op };
 
-	return op && op->rivals && backend_path_find_rival(d->a, op, ret) ? NULL : op;
+	if (!op || encoded_slash_leaves_routes(&named))
+		return NULL;
+	return op->rivals && backend_path_find_rival(call->a, op, ret) ? NULL : op;
 }
 
-static bool method_is_served_alike(const struct decision *d, enum method method)
+static bool method_is_served_alike(const struct routed_call *call, enum method method)
 {
-	const struct contract_api *api = d->route.api;
-	const struct contract_operation *own = d->verdict->operation;
+	const struct contract_api *api = call->route->api;
+	const struct contract_operation *own = call->operation;
 	struct route route;
-	const struct contract_operation *named = call_route(d, method, &route);
+	const struct contract_operation *named = call_route(call, method, &route);
 
 	if (!named || operation_is_judged(api, own) || operation_is_judged(api, named) ||
 		named->endpoint != own->endpoint || named->sandbox != own->sandbox)
 		return false;
-	const struct span own_path = backend_path_of_call(d->a, own, &d->route);
-	const struct span named_path = backend_path_of_call(d->a, named, &route);
+	const struct span own_path = backend_path_of_call(call->a, own, call->route);
+	const struct span named_path = backend_path_of_call(call->a, named, &route);
 
 	return own_path.n == named_path.n && memcmp(own_path.at, named_path.at, own_path.n) == 0 &&
 	       guards_are_shared(
@@ -106,9 +101,49 @@ bool method_override_is_safe(struct decision *d)
 		return decision_refuse(d, REFUSAL_METHOD_OVERRIDE);
 	if (found.n == 0)
 		return true;
+	const struct routed_call call = decision_call(d);
+
 	/* Backends disagree about which of several values counts. */
-	if (found.n > 1 || !method_is_served_alike(d, override_parse(found.last)))
+	if (found.n > 1 || !method_is_served_alike(&call, override_parse(found.last)))
 		return decision_refuse(d, REFUSAL_METHOD_OVERRIDE);
 	d->verdict->has_method_override = true;
 	return true;
+}
+
+/* Returns whether the method is hidden at the call's URL, or admits fewer callers than the call's
+ * own. `route` is the result of route_find. */
+static bool method_is_restricted(
+	const struct routed_call *call, struct route route, enum method method)
+{
+	const struct contract_api *api = call->route->api;
+
+	route_fall_through(call->table, call->target, method, &route);
+	const struct contract_operation *op =
+		route.path ? path_operation(route.path, method) : NULL;
+
+	if ((route.path && route.path->hidden & method) || call_has_rival_for_method(call, method))
+		return true;
+	if (op && op->rivals && backend_path_find_rival(call->a, op, &route))
+		return true;
+	return op && access_is_stricter((struct api_operation){ api, op },
+			     (struct api_operation){ api, call->operation });
+}
+
+unsigned int method_overrides_in_body(const struct routed_call *call)
+{
+	/* Rails sends _method=post for a link that posts. */
+	unsigned int allowed = METHOD_POST;
+	bool needs_search = false;
+	struct route route;
+
+	route_find(call->table, call->target, &route);
+	for (unsigned int m = METHOD_GET; !needs_search && m < METHOD_OTHER; m <<= 1)
+		needs_search =
+			m != METHOD_POST && method_is_restricted(call, route, (enum method)m);
+	if (!needs_search)
+		return 0;
+	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
+		if (m != METHOD_POST && method_is_served_alike(call, (enum method)m))
+			allowed |= m;
+	return allowed;
 }

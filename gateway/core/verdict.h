@@ -125,6 +125,8 @@ struct verdict {
 	bool strip_auth;	   /* remove the credentials header */
 	const char *bearer;	   /* the Authorization header for `forwardToken`, or NULL */
 	bool has_method_override;  /* the call names another method, and may be forwarded with it */
+	/* The methods that the body may name in _method, or 0 if it is not searched. */
+	unsigned int body_overrides;
 	/* One value for each entry of the request headers' from_claims, or NULL. */
 	const struct span *claim_values;
 	const struct span *request_values; /* the same for from_request */

@@ -3,6 +3,7 @@
 
 #include "gateway/nginx/apim.h"
 #include "gateway/nginx/body/mcp.h"
+#include "gateway/nginx/body/override_search.h"
 #include "gateway/nginx/body/request_validation.h"
 #include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"
@@ -257,6 +258,7 @@ static ngx_int_t postconfiguration(ngx_conf_t *cf)
 	response_init();
 	request_validation_init();
 	meter_init();
+	override_search_init();
 	size_limit_init();
 	return NGX_OK;
 }

@@ -11,6 +11,7 @@
 #include "gateway/nginx/body/hold.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/mcp.h"
+#include "gateway/nginx/body/override_search.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
@@ -293,6 +294,7 @@ static const struct {
 	{ request_set_headers, false },
 	{ request_run_hooks, true },
 	{ request_validate_hooked, true },
+	{ override_search_begin, false },
 	{ meter_measure_request, false },
 	{ hold_await_length, false },
 	{ upstream_await_body, false },

@@ -18,7 +18,8 @@ struct reading {
 	struct arena *a;
 	const struct route_table *table;
 	const struct route *route;
-	enum method method;
+	enum method method;	/* with which the backend runs the request */
+	enum method own_method; /* with which the gateway has checked it */
 	struct span path;
 	struct finding *found;
 };
@@ -58,7 +59,7 @@ enum compared_rules {
  * rather than leave it to the gateway's route. */
 static bool route_withholds_method(const struct reading *r, const struct route *other)
 {
-	const struct api_operation ours = operation_find(r->route, r->method);
+	const struct api_operation ours = operation_find(r->route, r->own_method);
 	const struct contract_path *p = other->path;
 
 	if (path_falls_to(p, r->route, r->method))
@@ -74,7 +75,7 @@ static bool route_withholds_method(const struct reading *r, const struct route *
  * backend's view of suffixes and slashes is irrelevant. Two documented paths are never apart. */
 static bool route_is_apart(const struct reading *r, const struct route *other)
 {
-	const struct contract_operation *ours = operation_find(r->route, r->method).operation;
+	const struct contract_operation *ours = operation_find(r->route, r->own_method).operation;
 	const struct contract_words *theirs = &other->path->backends;
 
 	if (!ours || (!ours->route && !other->path->is_route) || theirs->n == 0)
@@ -90,7 +91,7 @@ static bool route_is_apart(const struct reading *r, const struct route *other)
 static bool route_is_stricter(
 	const struct reading *r, const struct route *other, enum compared_rules compared)
 {
-	const struct api_operation ours = operation_find(r->route, r->method);
+	const struct api_operation ours = operation_find(r->route, r->own_method);
 	const struct api_operation theirs = operation_find(other, r->method);
 
 	if (!ours.operation || !other->api || !other->path || other->path == r->route->path)
@@ -116,7 +117,8 @@ static bool route_is_stricter(
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
 	return access_is_stricter(theirs, ours) || headers_are_stricter(theirs, ours) ||
-	       (compared == ALL_RULES && checks_are_stricter(theirs, ours));
+	       (compared == ALL_RULES && r->method == r->own_method &&
+		       checks_are_stricter(theirs, ours));
 }
 
 /* A test for the rivals that match a path without its suffix. */
@@ -415,25 +417,41 @@ static enum ambiguity spelling_ambiguity(const struct finding *found, const stru
 	return t->has_encoded_semicolon ? AMBIGUITY_ENCODED_SEMICOLON : AMBIGUITY_SPELLING;
 }
 
-const struct path_refusal *route_refusal(struct arena *a, const struct route_table *table,
-	const struct route *route, const struct target *t, enum method method)
+static const struct path_refusal *reading_check(const struct reading *r, const struct target *t)
 {
-	struct finding found = { 0 };
-	const struct reading r = { a, table, route, method, t->path, &found };
+	const struct route *route = r->route;
 
 	if (t->has_encoded_slash || t->has_encoded_semicolon || t->has_encoded_backslash ||
 		route->has_empty_segment || span_contains(t->sent, ';')) {
-		const struct path_refusal *refusal = separators_check(&r, t);
+		const struct path_refusal *refusal = separators_check(r, t);
 
 		if (refusal)
 			return refusal;
 	}
 	if (route->may_have_rival && route->path &&
-		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
-		return refusal_new(&r, spelling_ambiguity(&found, t), PATH_HAS_RIVAL);
-	if (route->path && trailing_slash_bypasses(&r))
-		return refusal_new(&r, AMBIGUITY_LAST_SLASH, PATH_HAS_RIVAL);
+		spelling_has_rival(r, route, t->path, rival_is_bypassed, r))
+		return refusal_new(r, spelling_ambiguity(r->found, t), PATH_HAS_RIVAL);
+	if (route->path && trailing_slash_bypasses(r))
+		return refusal_new(r, AMBIGUITY_LAST_SLASH, PATH_HAS_RIVAL);
 	return NULL;
+}
+
+const struct path_refusal *route_refusal(struct arena *a, const struct route_table *table,
+	const struct route *route, const struct target *t, enum method method)
+{
+	struct finding found = { 0 };
+	const struct reading r = { a, table, route, method, method, t->path, &found };
+
+	return reading_check(&r, t);
+}
+
+bool call_has_rival_for_method(const struct routed_call *call, enum method method)
+{
+	struct finding found = { 0 };
+	const struct reading r = { call->a, call->table, call->route, method,
+		call->operation->method, call->target->path, &found };
+
+	return reading_check(&r, call->target) != NULL;
 }
 
 static bool rival_is_any(const void *reading, const struct route *rival)

@@ -49,6 +49,10 @@ struct path_refusal {
 const struct path_refusal *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t, enum method method);
 
+/* Returns whether a backend that runs the call with another method could read its path as one that
+ * hides this method, or admits fewer callers to it. */
+bool call_has_rival_for_method(const struct routed_call *call, enum method method);
+
 /* Returns whether a "%2f" precedes the rest that the route's "*" matches, if it has one. */
 bool route_has_slash_in_parameter(const struct route *route, const struct target *t);
 
