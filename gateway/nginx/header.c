@@ -192,6 +192,20 @@ bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a)
 	       headers_filter(r, header_outlasts_hop, &connection);
 }
 
+static bool header_claims_no_identity(const void *arg UNUSED, ngx_table_elt_t *h)
+{
+	return header_identity_family(span_of_ngx(&h->key)) == IDENTITY_NONE;
+}
+
+bool headers_drop_identity(ngx_http_request_t *r)
+{
+	const struct apim *root = apim_root_of(r);
+
+	/* With checks_peer, nobody has confirmed that there is a proxy. */
+	return (root->proxies > 0 && !root->checks_peer) ||
+	       headers_filter(r, header_claims_no_identity, NULL);
+}
+
 static bool header_has_other_name(const void *name, ngx_table_elt_t *h)
 {
 	return !header_name_is(span_of_ngx(&h->key), name);

@@ -32,6 +32,9 @@ bool headers_remove(ngx_http_request_t *r, const char *name);
 /* Removes the headers that Connection names (RFC 9110, section 7.6.1). */
 bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a);
 
+/* Removes the identity headers, unless a trusted proxy may have set them. */
+bool headers_drop_identity(ngx_http_request_t *r);
+
 /* Merges all headers that a backend might take for this lower-case name into one header of that
  * name. */
 bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name);

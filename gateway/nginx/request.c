@@ -148,7 +148,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	if (m->contract->compresses)
 		compression_restore_etags(r, ctx);
 	/* Before all guards, but a client must not remove its proxy's X-Forwarded-For. */
-	if (fits && !headers_drop_hop_by_hop(r, ctx->arena))
+	if (fits && !(headers_drop_hop_by_hop(r, ctx->arena) && headers_drop_identity(r)))
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	ctx->is_grpc = grpc_is_call(r);
 	trace_begin(r, m, ctx);

@@ -103,6 +103,37 @@ bool header_overrides_method(struct span name)
 	return false;
 }
 
+enum identity_family header_identity_family(struct span name)
+{
+	static const struct span prefix = { NAME("x-auth-request-") };
+	static const struct {
+		struct span name;
+		enum identity_family family;
+	} names[] = {
+		{ { NAME("x-forwarded-user") }, IDENTITY_FORWARDED_USER },
+		{ { NAME("x-forwarded-email") }, IDENTITY_FORWARDED_USER },
+		{ { NAME("x-forwarded-groups") }, IDENTITY_FORWARDED_USER },
+		{ { NAME("remote-user") }, IDENTITY_REMOTE_USER },
+		{ { NAME("remote-groups") }, IDENTITY_REMOTE_USER },
+		{ { NAME("remote-name") }, IDENTITY_REMOTE_USER },
+		{ { NAME("remote-email") }, IDENTITY_REMOTE_USER },
+		{ { NAME("ssl-client-verify") }, IDENTITY_SSL_CLIENT },
+		{ { NAME("ssl-client-subject-dn") }, IDENTITY_SSL_CLIENT },
+		{ { NAME("ssl-client-issuer-dn") }, IDENTITY_SSL_CLIENT },
+		{ { NAME("ssl-client-cert") }, IDENTITY_SSL_CLIENT },
+		{ { NAME("x-forwarded-client-cert") }, IDENTITY_CLIENT_CERT },
+	};
+
+	if (name.n >= prefix.n && header_names_match((struct span){ name.at, prefix.n }, prefix))
+		return IDENTITY_AUTH_REQUEST;
+		/* This runs for every header. Unrolled, it compares the length with constants. */
+#pragma GCC unroll 16
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (names[i].name.n == name.n && header_names_match(name, names[i].name))
+			return names[i].family;
+	return IDENTITY_NONE;
+}
+
 /* Returns whether the character is a letter, a digit, "-" or "_". */
 static bool character_is_usual(unsigned char c)
 {

@@ -20,6 +20,18 @@ bool header_names_match(struct span x, struct span y);
 /* Returns whether frameworks read a request's method from a header of this name. */
 bool header_overrides_method(struct span name);
 
+/* The headers in which a proxy tells a backend who calls. One proxy sets all of a family. */
+enum identity_family {
+	IDENTITY_NONE,
+	IDENTITY_AUTH_REQUEST,	 /* X-Auth-Request-*, of oauth2-proxy */
+	IDENTITY_FORWARDED_USER, /* X-Forwarded-User and its like */
+	IDENTITY_REMOTE_USER,	 /* Remote-User and its like, of Authelia */
+	IDENTITY_SSL_CLIENT,	 /* ssl-client-verify and its like, of ingress-nginx */
+	IDENTITY_CLIENT_CERT,	 /* X-Forwarded-Client-Cert, of Envoy */
+};
+
+enum identity_family header_identity_family(struct span name);
+
 bool header_name_is_valid(struct span name); /* a token of RFC 9110 */
 bool header_name_is_usual(struct span name); /* letters, digits, "-" and "_" */
 bool header_name_is_lower(const char *name); /* valid, and in lower case */

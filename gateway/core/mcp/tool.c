@@ -91,8 +91,8 @@ static bool header_is_reserved(const struct contract *c, const struct contract_a
 			return true;
 	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
 	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||
-	       header_is(name, api->auth_header) || header_is(name, c->jwt_header) ||
-	       header_rules_name(rules, name);
+	       header_identity_family(name) != IDENTITY_NONE || header_is(name, api->auth_header) ||
+	       header_is(name, c->jwt_header) || header_rules_name(rules, name);
 }
 
 bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,

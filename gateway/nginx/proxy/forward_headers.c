@@ -3,6 +3,7 @@
  * header rules, routes, backend credentials and tracing. */
 #include "gateway/nginx/proxy/forward_headers.h"
 
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -68,6 +69,8 @@ static bool header_goes_to_backend(const struct stripping *s, const ngx_table_el
 	if (v->has_method_override && header_overrides_method(name))
 		return true;
 	if (rules && header_rules_strip(rules, name))
+		return false;
+	if (v->authorization && api_supplies_identity(v->api, name))
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;

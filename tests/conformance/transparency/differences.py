@@ -22,6 +22,7 @@ FORGED = {
     "x-forwarded-server",
     "x-forwarded-ssl",
     "x-forwarded-uri",
+    "x-forwarded-user",
     "x-original-host",
     "x-original-url",
     "x-rewrite-url",

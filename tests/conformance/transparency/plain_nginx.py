@@ -93,7 +93,7 @@ REQUEST_HEADERS = [
     *(f"{name}: 192.0.2.1" for name in sorted(FORGED | REPLACED)),
     "X_Real_IP: 192.0.2.1",
     "X.Forwarded.Prefix: /a",
-    "X-Forwarded-User: ann",
+    "X-Forwarded-Message: 7",
     "X_CSRF_Token: 1",
     "Sentry.Trace: 1",
     "Authorization: Bearer a.b.c",
