@@ -83,16 +83,14 @@ static void headers_read(
 	}
 }
 
-static void forward_members_read(const struct setting *s, struct contract_authorization *service)
+static void sign_in_url_read(const struct setting *s, struct contract_authorization *service)
 {
-	const struct place headers = place_get(s->r, s->p, "responseHeaders");
 	const struct place sign_in = place_get(s->r, s->p, "signInUrl");
 	struct err err;
 
-	if (service->protocol != AUTHORIZATION_FORWARD && (headers.at || sign_in.at))
-		reader_refuse(s->r, "InvalidSetting", headers.at ? headers : sign_in,
+	if (service->protocol != AUTHORIZATION_FORWARD && sign_in.at)
+		reader_refuse(s->r, "InvalidSetting", sign_in,
 			"applies only to forward authentication; set protocol: forward, or remove it");
-	headers_read(s, headers, response_header_error, &service->response_headers);
 	service->sign_in_url = json_str(sign_in.at);
 	if (sign_in.at && !service->sign_in_url)
 		value_refuse(s->r, sign_in, "a URL such as https://login.example/oauth2/start");
@@ -116,7 +114,9 @@ void authorization_read_setting(const struct setting *s)
 	service->timeout_ms = timeout.at ? value_integer(s->r, timeout, 1, AUTHORIZATION_MAX_MS)
 					 : AUTHORIZATION_DEFAULT_MS;
 	headers_read(s, place_get(s->r, s->p, "headers"), request_header_error, &service->headers);
-	forward_members_read(s, service);
+	headers_read(s, place_get(s->r, s->p, "responseHeaders"), response_header_error,
+		&service->response_headers);
+	sign_in_url_read(s, service);
 }
 
 static void cookies_check(struct model *m, const struct contract_authorization *service)

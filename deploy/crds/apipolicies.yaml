@@ -109,7 +109,7 @@ spec:
                         timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: How many milliseconds the gateway waits for a decision before it refuses the call. Defaults to 1000.}
                         headers: {type: array, maxItems: 64, items: {type: string}, description: The request headers to send to the service. Credentials that the gateway checks are never sent.}
                         protocol: {type: string, enum: [opa, forward], description: "How the service is asked. Use forward for oauth2-proxy or Authelia, whose response status is the decision. Defaults to opa."}
-                        responseHeaders: {type: array, maxItems: 64, items: {type: string}, description: "With the protocol forward, the headers of the service's response that the backend gets. A caller's own headers of these names are removed."}
+                        responseHeaders: {type: array, maxItems: 64, items: {type: string}, description: "The headers that the service may set for the backend. A caller's own headers of these names are removed."}
                         signInUrl: {type: string, description: "With the protocol forward, the URL to which a navigation in a browser is redirected if the service responds with 401. The gateway adds the call's URL as the parameter rd."}
                     sourceRanges:
                       type: object

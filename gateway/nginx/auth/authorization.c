@@ -198,8 +198,11 @@ static struct authorization response_read(
 	if (service_is_forward(inquiry->service))
 		return forward_auth_read(
 			ctx->arena, inquiry->service, &inquiry->described, response);
-	return authorization_read(
-		ctx->arena, apim_of(ctx->request)->contract, response->status, response->body);
+	const struct authorization_call call = { .service = inquiry->service,
+		.rules = verdict_traffic(&ctx->verdict)->request_headers,
+		.jwt_header = apim_of(ctx->request)->contract->jwt_header };
+
+	return authorization_read(ctx->arena, &call, response->status, response->body);
 }
 
 static void failure_log(const struct apim *m, const struct inquiry *inquiry)

@@ -9,6 +9,9 @@ import pytest
 
 from support.authorization import Service
 from support.calls import OPEN, bearer, call
+from support.routed import PROTOCOLS, received
+from support.routed import serve as serve_routes
+from support.shared import DEDICATED_AND_MEMBER
 from support.traffic import ANY, CACHED, SECURED, seen, serve
 from support.world import HERE, api_key, basic, free_port, is_listening, running, wait
 
@@ -118,10 +121,11 @@ def nothing_but_true_from_the_authorization_service_allows_a_call(world, _):
             {"Content_Length": "0"},
             {"X-Forwarded-For": "192.0.2.1"},
             {"X-JWT-Assertion": "x"},
+            {"Authorization": ""},
         )
     ]
     with running(Service()) as service:
-        gateway = serve(world, service.extension() + OPEN + ANY)
+        gateway = serve(world, service.extension(responseHeaders=["X-A"]) + OPEN + ANY)
         before = world.backend.requests
         for service.status, service.body in denials + failures:
             response = call(gateway, "/a/x")
@@ -174,9 +178,8 @@ def an_authorization_service_that_is_silent_down_or_untrusted_allows_nothing(wor
 @pytest.mark.story
 def headers_of_the_authorization_service_replace_the_callers_and_divide_the_cache(world, _):
     with running(Service()) as service:
-        gateway = serve(
-            world, service.extension() + CACHED + OPEN + ANY + "x-apim-headers: {request: {set: {X-Role: guest}}}"
-        )
+        rules = "x-apim-headers: {request: {set: {X-Role: guest}}}"
+        gateway = serve(world, service.extension(responseHeaders=["X-Name"]) + CACHED + OPEN + ANY + rules)
         service.allow({"X-Role": "admin", "X-Name": "José", "X-Gone": "", "X-Null": None})
         got = seen(
             call(
@@ -197,6 +200,34 @@ def headers_of_the_authorization_service_replace_the_callers_and_divide_the_cach
         assert cached("admin") == cached("admin") != cached("user")
         service.body = {"result": False}
         assert call(gateway, "/a/files/special/say?body={n}&h=Cache-Control:max-age=60").status == 403
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def the_authorization_service_sets_only_headers_that_callers_cannot_send(world, _, is_member):
+    gateway, edit = serve_routes(world, is_member)
+    route = {"path": "/*", "open": True}
+
+    def values(result):
+        service.allow(result)
+        return [received(gateway, p, "/x", "-HX-Admin: 1", "-HX_Admin: 2").get_all("X-Admin") for p in PROTOCOLS]
+
+    with running(Service()) as service:
+        plain, listing = service.setting(), service.setting(responseHeaders=["x-admin"])
+        filled = {"headers": {"request": {"set": {"X-Admin": "no"}}}}
+        for fields, omitted in (
+            ({"authorization": listing}, None),
+            ({"apiPolicies": [{"name": "company", "overrides": {"authorization": listing}}]}, None),
+            ({"authorization": plain, "headers": {"request": {"remove": ["X-Adm*"]}}}, None),
+            ({"authorization": plain} | filled, ["no"]),
+            ({"authorization": listing} | filled, ["no"]),
+        ):
+            edit(route, **fields)
+            assert (values({"X-Admin": "yes"}), values({})) == ([["yes"]] * 2, [omitted] * 2), fields
+        edit(route, {"path": "/filled/*", "open": True} | filled, authorization=plain)
+        service.allow({"X-Admin": "yes"})
+        assert [call(gateway, path).status for path in ("/filled/x", "/x")] == [200, 403]
+        assert "add responseHeaders: [X-Admin] to authorization" in gateway.err_path.read_text()
     return gateway
 
 
@@ -228,10 +259,11 @@ def authorization_by_the_real_opa_follows_the_policy_of_the_manual(world, _):  #
         try:
             wait("OPA", lambda: opa.poll() is not None or is_listening(port))
             field = {"url": f"http://127.0.0.1:{port}/v1/data/orders", "timeoutMs": 60000, "headers": ["X-Tenant"]}
+            field["responseHeaders"] = ["X-Can-Write"]
             gateway = serve(world, SECURED + paths, api={"authorization": field})
             clerk, admin = (bearer(world, "staff", tenant="acme", roles=[role]) for role in ("clerk", "admin"))
-            assert ("x-can-write", "no") in seen(
-                call(gateway, "/a/orders", clerk | {"X-Tenant": "acme", "X-Can-Write": "yes"})
+            assert "x-can-write" not in dict(
+                seen(call(gateway, "/a/orders", clerk | {"X-Tenant": "acme", "X-Can-Write": "yes"}))
             )
             assert ("x-can-write", "yes") in seen(call(gateway, "/a/orders", admin | {"X-Tenant": "acme"}, "POST"))
             assert call(gateway, "/a/orders", clerk | {"X-Tenant": "acme"}, "POST").status == 403

@@ -134,7 +134,7 @@ def guards_validate_and_count_the_headers_that_the_gateway_supplies(world, _):
         service.allow({"X-Plan": "7"})
         gateway = serve(
             world,
-            service.extension()
+            service.extension(responseHeaders=["X-Plan"])
             + MCP
             + ENFORCED
             + """security: [staff: []]

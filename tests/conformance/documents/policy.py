@@ -125,7 +125,7 @@ def a_teams_authorization_service_cannot_change_the_headers_of_a_policy(world, _
             world,
             "service",
             namespace=None,
-            authorization={"url": f"http://127.0.0.1:{service.server_address[1]}/", "timeoutMs": 60000},
+            authorization=service.setting(responseHeaders=["X-Zone", "X-Service"]),
         )
         write_policy(folder)
         gateway = serve(world, folder)

@@ -97,7 +97,7 @@ static void wrong_members_are_named(void **state UNUSED)
 	static const char *const cases[][2] = {
 		{ "'protocol':'forward'", "authorization.url: " },
 		{ "'url':'http://a','protocol':'Forward'", "expected opa or forward" },
-		{ "'url':'http://a','responseHeaders':['X']", "set protocol: forward" },
+		{ "'url':'http://a','responseHeaders':['Host']", "is reserved" },
 		{ "'url':'http://a','signInUrl':'http://b'", "set protocol: forward" },
 		{ "'url':'http://a?b c','protocol':'forward'", "without spaces" },
 		{ FORWARD ",'headers':['Content-Length']",
