@@ -50,9 +50,11 @@ void runtime_update_apply(struct plan *p, const struct inputs *in)
 		!pod_of_template(a, json_path(live, "spec", "template", NULL),
 			names_gateway_container(a, in->name), &pod))
 		return;
-	/* Without these variables, the new runtime would trust the caller's Host and address. */
+	/* Without these variables, the new runtime would trust the caller's Host, address and
+	 * scheme. */
 	host_routing_fill(in, &pod);
 	configuration_fill_peer_check(in, &pod);
+	configuration_fill_https_requirement(in, &pod);
 	if (in->is_shared_gateway) {
 		runtime_fill(in, &pod);
 		rollout_id_renew(&pod);

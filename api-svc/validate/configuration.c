@@ -201,6 +201,12 @@ void configuration_fill_peer_check(const struct inputs *in, struct pod *pod)
 		pod_add_variable(pod, "GATEWAY_CHECK_PEER", "1");
 }
 
+void configuration_fill_https_requirement(const struct inputs *in, struct pod *pod)
+{
+	if (in->conf.https_only && !pod_has_variable(pod, "GATEWAY_HTTPS_ONLY"))
+		pod_add_variable(pod, "GATEWAY_REQUIRE_HTTPS", "1");
+}
+
 void configuration_fill(const struct inputs *in, struct pod *pod)
 {
 	const int64_t proxies = serving_pods_configured_proxies(in);
@@ -214,6 +220,7 @@ void configuration_fill(const struct inputs *in, struct pod *pod)
 	configuration_fill_peer_check(in, pod);
 	if (!routes_allow_http(in))
 		pod_add_variable(pod, "GATEWAY_HTTPS_ONLY", "1");
+	configuration_fill_https_requirement(in, pod);
 	if (in->conf.api_key_max_s > 0)
 		pod_add_variable(pod, "GATEWAY_API_KEY_MAX_SECONDS",
 			arena_printf(in->arena, "%lld", (long long)in->conf.api_key_max_s));

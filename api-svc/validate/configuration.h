@@ -13,4 +13,8 @@ void configuration_fill(const struct inputs *in, struct pod *pod);
 /* Adds only the variable that applies sourceRanges to the connection's address, if it is needed. */
 void configuration_fill_peer_check(const struct inputs *in, struct pod *pod);
 
+/* Adds only the variable that enforces httpsOnly in a pod whose plain port stays open for a proxy.
+ */
+void configuration_fill_https_requirement(const struct inputs *in, struct pod *pod);
+
 #endif

@@ -504,6 +504,7 @@ static bool request_is_valid(struct decision *d)
 static bool (*const steps[])(struct decision *d) = {
 	target_is_clear,
 	source_is_allowed,
+	scheme_is_allowed,
 	path_is_no_endpoint_of_ours,
 	path_exists,
 	method_exists,

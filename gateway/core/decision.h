@@ -167,6 +167,10 @@ enum method preflight_route(struct decision *d);
  * those of the path. */
 void preflight_answer(struct decision *d, unsigned int methods);
 
+/* plain_http.c. Redirects or refuses a call that lacks HTTPS, unless it asks for the gateway's
+ * health. */
+bool scheme_is_allowed(struct decision *d);
+
 /* method_override.c. Refuses a call that names another method, unless its checks cover that one. */
 bool method_override_is_safe(struct decision *d);
 

@@ -40,9 +40,10 @@ struct core_request {
 	struct span client; /* the client's IP address; see address_of_client */
 	/* The connection's address if it has to pass `sourceRanges`, too. Otherwise it is empty. */
 	struct span peer;
-	struct span id;		 /* X-Request-ID, as the backend gets it */
-	bool is_tls;		 /* the connection to the gateway */
-	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
+	struct span id;	  /* X-Request-ID, as the backend gets it */
+	bool is_tls;	  /* the connection to the gateway */
+	bool is_https;	  /* the caller's scheme, which a trusted proxy may have reported */
+	bool lacks_https; /* httpsOnly applies, and a trusted proxy has reported plain HTTP */
 	bool is_for_key_manager; /* it arrived on the key manager's listener; see relay.c */
 	bool client_is_verified; /* the client's certificate is signed by a trusted CA */
 	int64_t now_s;

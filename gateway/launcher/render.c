@@ -201,6 +201,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 					   : arena_printf(a, "apim_replicas %s %s %u %s;",
 						     s->replicas, s->replicas_address,
 						     s->replicas_port, s->replicas_key) },
+		{ "REQUIRE_HTTPS", number_text(a, s->requires_https || s->https_only) },
 		{ "RESOLV_CONF", s->resolv_conf },
 		{ "REVISION",
 			s->revision ? arena_printf(a, "apim_revision %s;", s->revision) : "" },

@@ -61,6 +61,7 @@ static const struct {
 	{ "GATEWAY_CHECK_PEER", offsetof(struct settings, checks_peer) },
 	{ "GATEWAY_CLIENT_BUDGET", offsetof(struct settings, client_budget) },
 	{ "GATEWAY_REPLICAS_PORT", offsetof(struct settings, replicas_port) },
+	{ "GATEWAY_REQUIRE_HTTPS", offsetof(struct settings, requires_https) },
 	{ "GATEWAY_HTTPS_ONLY", offsetof(struct settings, https_only) },
 	{ "GATEWAY_HTTP_PORT", offsetof(struct settings, http_port) },
 	{ "GATEWAY_HTTPS_PORT", offsetof(struct settings, https_port) },

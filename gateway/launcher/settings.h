@@ -45,7 +45,8 @@
  *   username, password and ca.crt are beside the key
  * - GATEWAY_INSTANCE: how usage and traces name this gateway; default: its host's name
  * - GATEWAY_LOG_LEVEL (warn): of nginx' own messages on standard error
- * - GATEWAY_HTTPS_ONLY (0): 1 leaves out the listener without TLS
+ * - GATEWAY_REQUIRE_HTTPS (0): 1 serves no call that a trusted proxy reports as plain HTTP
+ * - GATEWAY_HTTPS_ONLY (0): 1 does the same, and leaves out the listener without TLS
  * - GATEWAY_BIND: an address to listen at; default all
  * - GATEWAY_HTTP_PORT, GATEWAY_HTTPS_PORT, GATEWAY_METRICS_PORT, GATEWAY_TOKEN_PORT: instead of the
  *   contract's; the last has no effect where the contract has none
@@ -106,6 +107,7 @@ struct settings {
 	unsigned int checks_peer;
 	unsigned int client_budget;
 	unsigned int replicas_port;
+	unsigned int requires_https;
 	unsigned int https_only;
 	unsigned int http_port; /* 0: the contract's */
 	unsigned int https_port;

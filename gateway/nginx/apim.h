@@ -165,6 +165,7 @@ struct apim {
 	ngx_uint_t memory_mib;	   /* the pod's limit at the start, or 0 if it has none */
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t checks_peer;	   /* the connection's address must pass sourceRanges, too */
+	ngx_uint_t requires_https; /* of callers whose scheme a trusted proxy reports */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */
 };

@@ -18,6 +18,7 @@ struct ctx {
 	ngx_uint_t http_version; /* of the client */
 	size_t head_bytes;	 /* the memory that the request line and headers take */
 	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
+	bool lacks_https;	 /* as in struct core_request */
 	bool lacks_revision;	 /* its member serves none, so `apim` is the default member's */
 	bool is_websocket;
 	bool is_grpc;

@@ -28,8 +28,8 @@ static void *create_main(ngx_conf_t *cf)
 	struct apim *m = ngx_pcalloc(cf->pool, sizeof(*m));
 
 	if (m)
-		m->memory_mib = m->n_counters = m->proxies = m->checks_peer = m->budget_percent =
-			m->revision_everywhere = NGX_CONF_UNSET_UINT;
+		m->memory_mib = m->n_counters = m->proxies = m->checks_peer = m->requires_https =
+			m->budget_percent = m->revision_everywhere = NGX_CONF_UNSET_UINT;
 	if (m)
 		m->trust_files = ngx_array_create(cf->pool, 2, sizeof(ngx_str_t));
 	return m && m->trust_files ? m : NULL;
@@ -143,6 +143,9 @@ static ngx_command_t commands[] = {
 		NULL },
 	{ ngx_string("apim_check_peer"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1, ngx_conf_set_num_slot,
 		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, checks_peer), NULL },
+	{ ngx_string("apim_require_https"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1,
+		ngx_conf_set_num_slot, NGX_HTTP_MAIN_CONF_OFFSET,
+		offsetof(struct apim, requires_https), NULL },
 	{ ngx_string("apim_client_budget"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1,
 		ngx_conf_set_num_slot, NGX_HTTP_MAIN_CONF_OFFSET,
 		offsetof(struct apim, budget_percent), NULL },
@@ -230,6 +233,7 @@ static char *init_main(ngx_conf_t *cf, void *conf)
 	}
 	ngx_conf_init_uint_value(m->proxies, 0);
 	ngx_conf_init_uint_value(m->checks_peer, 0);
+	ngx_conf_init_uint_value(m->requires_https, 0);
 	ngx_conf_init_uint_value(m->budget_percent, 100);
 	m->arena = arena_new();
 	cleanup->handler = free_arena;

@@ -136,6 +136,7 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const bool fits = headers_fit(r, m, &ctx->head_bytes);
+	const enum transport reported = client_reported_transport(r, ctx->arena);
 	struct span forwarded_for;
 
 	revocation_files_catch_up(m);
@@ -143,7 +144,8 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena, &forwarded_for);
-	ctx->is_https = client_uses_https(r, ctx->arena);
+	ctx->is_https = reported == TRANSPORT_BOTH ? client_is_tls(r) : reported == TRANSPORT_HTTPS;
+	ctx->lacks_https = reported == TRANSPORT_HTTP && apim_root_of(r)->requires_https;
 	variable_set_forwarded_for(r, forwarded_for);
 	if (m->contract->compresses)
 		compression_restore_etags(r, ctx);
@@ -178,6 +180,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.arg = r,
 		.is_tls = client_is_tls(r),
 		.is_https = ctx->is_https,
+		.lacks_https = ctx->lacks_https,
 		.is_for_key_manager = apim_location_of(r)->tokens,
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,

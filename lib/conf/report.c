@@ -90,12 +90,15 @@ static bool gives_all_images_credentials(const struct conf *c)
 	return vec_has_str(&c->registry.images_with_credentials, "*");
 }
 
-/* Returns whether the Ingresses are meant for Traefik, which ignores the annotations of httpsOnly.
- * Adding its own annotation automatically would break installations that end TLS before Traefik. */
+/* Returns whether the Ingresses are meant for Traefik, which ignores the annotations of httpsOnly,
+ * while the gateways do not trust the scheme that it reports. Adding its own annotation
+ * automatically would break installations that end TLS before Traefik. */
 static bool traefik_lacks_tls(const struct conf *c)
 {
 	const char *class = c->ingress.class;
 
+	if (c->trusted_proxies > 0 || (c->trusted_proxies < 0 && c->mode != OPERATOR_DEFAULT))
+		return false;
 	return class && strstr(class, "traefik") &&
 	       !str_eq(json_get_str(c->ingress.annotations, TRAEFIK_TLS), "true");
 }

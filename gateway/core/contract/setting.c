@@ -150,7 +150,11 @@ const struct setting_variable setting_variables[] = {
 		"a list such as shop.example=solver:8089,www.shop.example=solver:8089",
 		"The server that gets each host's HTTP-01 challenges."),
 	FLAG("GATEWAY_REVISION_HEADER", "Set it to 1 to add X-Apim-Revision to every response."),
-	FLAG("GATEWAY_HTTPS_ONLY", "Set it to 1 to close the plain HTTP port."),
+	FLAG("GATEWAY_REQUIRE_HTTPS",
+		"Set it to 1 to redirect or refuse the calls that a trusted proxy reports as plain "
+		"HTTP."),
+	FLAG("GATEWAY_HTTPS_ONLY",
+		"Set it to 1 to close the plain HTTP port. It implies GATEWAY_REQUIRE_HTTPS."),
 	{ SETTING_ROUTED_BY_HOST, text_is_valid, "host names with commas between them, or *",
 	  .characters = LOWER DIGITS "-._,*",
 	  .meaning = "The backends' hosts that get their own name as Host unless preserveHost is set, "

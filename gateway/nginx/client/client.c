@@ -75,20 +75,20 @@ static struct span forwarded_scheme(struct span list, unsigned int proxies)
 	return span_trim(span_before(span_from(list, untrusted > 0 ? untrusted + 1 : 0), ','));
 }
 
-bool client_uses_https(ngx_http_request_t *r, struct arena *a)
+enum transport client_reported_transport(ngx_http_request_t *r, struct arena *a)
 {
 	const unsigned int proxies = (unsigned int)apim_root_of(r)->proxies;
 	struct span scheme;
 
 	if (proxies == 0)
-		return client_is_tls(r);
+		return TRANSPORT_BOTH;
 	scheme = forwarded_scheme(header_list(r, a, "x-forwarded-proto"), proxies);
 	/* Some proxies report a WebSocket's own scheme. */
 	if (span_is_nocase(scheme, "https") || span_is_nocase(scheme, "wss"))
-		return true;
+		return TRANSPORT_HTTPS;
 	if (span_is_nocase(scheme, "http") || span_is_nocase(scheme, "ws"))
-		return false;
-	return client_is_tls(r);
+		return TRANSPORT_HTTP;
+	return TRANSPORT_BOTH;
 }
 
 /* ---- the budget for handshakes ---- */

@@ -14,9 +14,9 @@ bool client_start(struct apim *m, ngx_cycle_t *cycle);
  * the entries that the caller has chosen. */
 struct span client_address(ngx_http_request_t *r, struct arena *a, struct span *ret_forwarded_for);
 
-/* Returns true if the caller used https, according to a trusted proxy or else to the connection.
- * A check of the connection itself must call client_is_tls instead. */
-bool client_uses_https(ngx_http_request_t *r, struct arena *a);
+/* Returns the caller's scheme according to a trusted proxy, or TRANSPORT_BOTH if none reports one.
+ */
+enum transport client_reported_transport(ngx_http_request_t *r, struct arena *a);
 
 static inline struct span client_scheme(const struct ctx *ctx)
 {

@@ -7,10 +7,12 @@ import subprocess
 import pytest
 
 from support.backend import Backend, Handler
-from support.calls import OPEN, call
+from support.calls import OPEN, call, head_of
 from support.collector import attributes
 from support.compiled import curl
 from support.grpc_peers import GrpcBackend, call as grpc_call
+from support.routed import PROTOCOLS, serve as serve_routes
+from support.shared import DEDICATED_AND_MEMBER
 from support.traffic import ANY, CACHED, say, seen, serve, url
 from support.world import running, wait
 
@@ -110,3 +112,31 @@ def only_an_api_for_https_judges_the_reported_scheme(world, _):
                 ]
                 expected = [200 if caller == "https" else 404, *((200, 404) if connection == "http" else (404, 401))]
                 assert found == expected, (proxies, connection, reported)
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_call_that_the_proxy_reports_as_plain_is_redirected_or_refused(world, _, is_member):
+    gateway, edit = serve_routes(world, is_member, GATEWAY_TRUSTED_PROXIES="1", GATEWAY_REQUIRE_HTTPS="1")
+    edit({"path": "/*", "open": True}, {"path": "/staff/*"})
+    plain, before = ("-HX-Forwarded-Proto: http", "-HHost: shop.test:8080"), world.backend.requests
+    for protocol in PROTOCOLS:
+        for path, option in itertools.product(("/x?a=%2F", "/staff/x", "/token"), ("-XGET", "-I")):
+            status, headers = head_of(gateway, protocol, path, option, *plain)
+            assert (status, headers["Location"]) == (308, f"https://shop.test{path}"), path
+            assert headers["Cache-Control"] == "no-store"
+        for option in "-da=1", "-XDELETE", "-XOPTIONS":
+            status, headers = head_of(gateway, protocol, "/x", option, *plain)
+            assert (status, headers["Content-Type"]) == (400, "application/problem+json"), option
+        assert head_of(gateway, protocol, "/health/", *plain)[0] == 200
+    for more in {"X-Forwarded-Proto": "https, http"}, {"X-Forwarded-Proto": "ws"}, {"Connection": "X-Forwarded-Proto"}:
+        assert call(gateway, "/y", {"X-Forwarded-Proto": "http"} | more).status == 308, more
+    assert world.backend.requests == before
+    assert all("turn httpsOnly off" in gateway.logged(path)[0]["detail"] for path in ("/staff/x", "/y"))
+    assert [call(gateway, "/x", headers).status for headers in ({"X-Forwarded-Proto": "https"}, {})] == [200, 200]
+    return gateway
+
+
+@pytest.mark.story
+def only_a_trusted_proxy_can_report_a_plain_call(world, _):
+    with running(behind(world, 0, environment={"GATEWAY_REQUIRE_HTTPS": "1"})) as gateway:
+        assert call(gateway, "/a/x", {"X-Forwarded-Proto": "http"}).status == 200

@@ -74,7 +74,8 @@ now "without TLS the controller does not serve the host" plain '000|404'
 https_only() { ks patch configmap apim-config --type=merge -p "{\"data\": {\"httpsOnly\": \"$1\"}}" >/dev/null; }
 afterwards "https_only true"
 https_only false
-within 30 "unless httpsOnly is switched off" plain 401
+within 120 "unless httpsOnly is switched off" plain 401
+now "which replaces the pods" "$B/bin/apictl" wait api/two -n "$NS" --timeout=120
 
 # A rolling update behind the controller.
 "$B/tests/e2e/load" --rate=8 --seconds=300 --connections=2 --header="Host: own.$host" --header="Authorization: Bearer $TOKEN" \

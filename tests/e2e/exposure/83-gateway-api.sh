@@ -71,25 +71,23 @@ ingress_configure() { # ANNOTATION
 	configure ingress-configs '{"ingressHostName": "'"$host"'", "ingressTransportMode": "http",
 		"ingress.properties": "kubernetes.io/ingress.class: traefik\n'"$1"'"}'
 }
-secure_defaults() { ks get configmap operator-status -o jsonpath='{.data.SecureDefaults}'; }
 afterwards "change apim-config httpsOnly '$(ks get configmap apim-config -o jsonpath='{.data.httpsOnly}')'"
 change apim-config httpsOnly true
 ingress_configure ''
 change controller-config operatorMode ingress
 document store '!/products' | give store-swagger
 api store
-plain() { curl -sf --max-time 5 -H "Host: $host" "http://$address:8000/store/1.0.0/products"; }
-within 180 "an API is served through an Ingress" plain
-within 30 "the operator reports that Traefik ignores httpsOnly" prints router.tls secure_defaults
+plain_status() { curl -s --max-time 5 -o /dev/null -w '%{http_code} %{redirect_url}' -H "Host: $host" "http://$address:8000/store/1.0.0/products"; }
+within 180 "the gateway redirects a call that Traefik takes over plain http" prints "308 https://$host/store/1.0.0/products" plain_status
 ingress_configure 'traefik.ingress.kubernetes.io/router.tls: true'
-within 60 "with the annotation that it names, the API is served over TLS" through 200 /store/1.0.0/products
+within 60 "with Traefik's annotation for TLS, the API is served over TLS" through 200 /store/1.0.0/products
 within 30 "and not over plain http" prints 404 curl -s --max-time 5 -H "Host: $host" "http://$address:8000/store/1.0.0/products"
-within 30 "the report ends" lacks router.tls secure_defaults
 
 # The load below uses plain http, which an Ingress with TLS does not serve.
 change apim-config httpsOnly false
 ingress_configure 'traefik.ingress.kubernetes.io/router.entrypoints: web'
-within 180 "without httpsOnly, the Ingress serves plain http" plain
+within 180 "without httpsOnly, the Ingress serves plain http" prints 200 plain_status
+now "its gateway is rolled out" "$B/bin/apictl" wait api/store -n "$NS" --timeout=180
 "$B/tests/e2e/load" --rate=8 --seconds=900 --connections=2 --header="Host: $host" "http://$address:8000/store/1.0.0/products" >"$TMP/load" 2>&1 &
 LOAD=$!
 afterwards "kill $LOAD"

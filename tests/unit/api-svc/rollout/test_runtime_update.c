@@ -81,10 +81,11 @@ static void a_corrected_api_runs_its_own_image_again(void **state UNUSED)
 }
 
 /* The pods of an earlier release lack these variables, without which the new runtime would trust
- * the caller's Host and X-Forwarded-For. */
+ * the caller's Host and X-Forwarded-For, and serve plain HTTP behind a proxy. */
 static void the_new_runtime_is_told_which_headers_it_cannot_trust(void **state UNUSED)
 {
-	static const char *const variables[] = { "GATEWAY_ROUTED_BY_HOST", "GATEWAY_CHECK_PEER" };
+	static const char *const variables[] = { "GATEWAY_ROUTED_BY_HOST", "GATEWAY_CHECK_PEER",
+		"GATEWAY_REQUIRE_HTTPS" };
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
 
@@ -97,6 +98,7 @@ static void the_new_runtime_is_told_which_headers_it_cannot_trust(void **state U
 		served_assert_lacks(s, served_template(s), variables[i]);
 	s->memory.unserved = KIND_NONE;
 	served_configure(s, "controller-config", "{'trustedProxies':null}");
+	served_configure(s, "apim-config", "{'httpsOnly':'true'}");
 	served_spec(s, SHARING_TYPO);
 	runtime_set(s, "g:2");
 	served_settle(s);

@@ -224,6 +224,7 @@ static void a_router_ends_tls_and_keeps_the_port_that_it_calls(void **state UNUS
 	served_assert_has(s, served_get(s, KIND_ROUTE, "api-operator-route-store-v1"),
 		"\"tls\":{\"termination\":\"edge\"}");
 	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"port\":9090");
+	served_assert_has(s, served_template(s), "\"GATEWAY_REQUIRE_HTTPS\",\"value\":\"1\"");
 	served_configure(s, "route-configs", "{'tlsTermination':'passthrough'}");
 	served_settle(s);
 	served_assert_lacks(s, served_get(s, KIND_SERVICE, "store"), "9090");

@@ -67,6 +67,7 @@ static void https_only_leaves_out_the_plain_listener(void **state)
 	settings.https_only = 1;
 	lacks("9090");
 	contains("listen 9095 ssl");
+	contains("apim_require_https 1;");
 }
 
 static void idle_connections_outlast_those_of_googles_load_balancer(void **state)

@@ -141,6 +141,19 @@ static void traefik_without_its_annotation_for_tls_gets_a_warning(void **state U
 	assert_false(ingress_gets_warning("false", "traefik", ""));
 }
 
+static void traefik_gets_no_warning_if_gateways_trust_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct conf_input in = {
+		.objects[CONF_CONTROLLER] = json_format(a, "{'data':{'operatorMode':'ingress'}}"),
+		.objects[CONF_APIM] = json_format(a, "{'data':{'httpsOnly':'true'}}"),
+		.objects[CONF_INGRESS] = json_format(a,
+			"{'data':{'ingress.properties':'kubernetes.io/ingress.class: traefik'}}"),
+	};
+
+	assert_null(strstr(json_get_str(conf_report(a, &in), "SecureDefaults"), "router.tls"));
+}
+
 static void a_new_installation_gets_none(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -164,6 +177,7 @@ int main(void)
 		cmocka_unit_test(an_upgraded_installation_gets_a_notice),
 		cmocka_unit_test(new_repositories_on_docker_hub_get_a_warning),
 		cmocka_unit_test(traefik_without_its_annotation_for_tls_gets_a_warning),
+		cmocka_unit_test(traefik_gets_no_warning_if_gateways_trust_it),
 		cmocka_unit_test(a_new_installation_gets_none),
 	};
 
