@@ -1,6 +1,8 @@
 #include "cli/manifests/review/changes.h"
 
+#include "cli/manifests/review/calls.h"
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/trusted_headers.h"
 
 void changes_of_installation(struct review *r UNUSED)
 {
@@ -10,7 +12,9 @@ void changes_of_security(struct review *r UNUSED, const struct security *s UNUSE
 {
 }
 
-void changes_of_api(struct review *r UNUSED, const struct inputs *in UNUSED,
-	const struct contract *contract UNUSED)
+void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
+	trusted_headers_review(r, in, contract);
+	if (contract)
+		calls_review(r, contract);
 }

@@ -60,3 +60,14 @@ void review_change(struct review *r, const char *fmt, ...)
 	va_end(ap);
 	review_add(r, TOOLKIT_ERROR, "ChangedByUpgrade", message);
 }
+
+void review_possible_change(struct review *r, const char *fmt, ...)
+{
+	char message[MAX_MESSAGE_BYTES];
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)vsnprintf(message, sizeof(message), fmt, ap);
+	va_end(ap);
+	review_add(r, TOOLKIT_WARNING, "ChangedByUpgrade", message);
+}

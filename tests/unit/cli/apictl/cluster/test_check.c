@@ -52,6 +52,7 @@ static void a_cluster_without_problems_passes_a_strict_check(void **state UNUSED
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = sharing_with_member(a);
 
+	served_configure(s, "controller-config", "{'trustedProxies':'1'}");
 	assert_string_equal(review_text(s), "");
 	assert_int_equal(check(s, (struct args){ .strict = true }), 0);
 	assert_string_equal(output, "APIs in the cluster: 1, errors: 0, warnings: 0\n");
@@ -63,6 +64,7 @@ static void the_warnings_are_those_of_the_status(void **state UNUSED)
 		AUTO(arena_auto) struct arena *a = arena_new();
 		struct served *s = sharing_new(a);
 
+		served_configure(s, "controller-config", "{'trustedProxies':'1'}");
 		served_spec(s, is_member ? "{'sharedGateway':'team'}" : "{}");
 		schemes_put(s, 1);
 		sharing_settle(s);
