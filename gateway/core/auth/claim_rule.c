@@ -20,6 +20,7 @@ enum {
 enum {
 	MARK_NAME = 'n',
 	MARK_VALUE = 'v',
+	MARK_MEMBER = 'm', /* the name of a member of an object, whose value is an object, too */
 	MARK_UNREADABLE = 'u',
 };
 
@@ -59,6 +60,19 @@ static void value_add(struct str *values, const struct json *v)
 		text_add(values, text ? MARK_VALUE : MARK_UNREADABLE, text ? text : "");
 }
 
+/* Zitadel writes roles as {"admin": {"ORGANIZATION": "DOMAIN"}}. Members with other values are left
+ * out, because {"admin": false} must not match. */
+static void members_add(struct str *values, const struct json *object)
+{
+	const size_t before = values->len;
+
+	json_foreach (member, object)
+		if (json_is_object(member))
+			text_add(values, MARK_MEMBER, json_key(member));
+	if (values->len == before)
+		text_add(values, MARK_UNREADABLE, "");
+}
+
 void claim_values_add(struct str *values, const struct token *t, const char *name)
 {
 	bool is_hidden;
@@ -68,6 +82,8 @@ void claim_values_add(struct str *values, const struct token *t, const char *nam
 	if (json_is_array(claim)) {
 		json_foreach (element, claim)
 			value_add(values, element);
+	} else if (json_is_object(claim)) {
+		members_add(values, claim);
 	} else if (claim) {
 		value_add(values, claim);
 	} else if (is_hidden) {
@@ -112,7 +128,7 @@ const char *claim_value_next(const struct token *t, const char *name, const char
 	if (!t)
 		return NULL;
 	at = previous ? previous + strlen(previous) + 1 : values_find(t->values, name);
-	while (position_has_value(t, at) && *at == MARK_UNREADABLE)
+	while (position_has_value(t, at) && *at != MARK_VALUE)
 		at += strlen(at) + 1;
 	return position_has_value(t, at) ? at + 1 : NULL;
 }
@@ -127,7 +143,8 @@ bool claim_has(const struct token *t, const char *name, const char *value)
 	return false;
 }
 
-enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t)
+static enum claim_match values_match(
+	const struct claim_rule *rule, const struct token *t, bool reads_members)
 {
 	const char *at = values_find(t->values, rule->name);
 	enum claim_match result = at ? CLAIM_DIFFERS : CLAIM_UNREADABLE;
@@ -135,7 +152,7 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 	while (position_has_value(t, at)) {
 		const struct span value = span_of(at + 1);
 
-		if (*at == MARK_UNREADABLE)
+		if (*at == MARK_UNREADABLE || (*at == MARK_MEMBER && !reads_members))
 			return CLAIM_UNREADABLE;
 		/* Continue after a match, because a later element may be unreadable. */
 		if (result == CLAIM_DIFFERS && map_get(&rule->set, value))
@@ -146,11 +163,24 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 	return result;
 }
 
+enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t)
+{
+	return values_match(rule, t, false);
+}
+
+bool claim_rules_have(const struct claim_rules *rules, const char *name)
+{
+	for (size_t i = 0; i < rules->n; i++)
+		if (str_eq(rules->at[i].name, name))
+			return true;
+	return false;
+}
+
 const struct claim_rule *claim_rules_find_unmet(
 	const struct claim_rules *rules, const struct token *t)
 {
 	for (size_t i = 0; i < rules->n; i++)
-		if (claim_rule_match(&rules->at[i], t) != CLAIM_MATCHES)
+		if (values_match(&rules->at[i], t, true) != CLAIM_MATCHES)
 			return &rules->at[i];
 	return NULL;
 }
@@ -221,9 +251,9 @@ const char *claim_rule_explain(
 {
 	struct str found;
 
-	if (claim_rule_match(rule, t) == CLAIM_UNREADABLE)
+	if (values_match(rule, t, true) == CLAIM_UNREADABLE)
 		return arena_printf(a,
-			"claim %s cannot be read, expected a string, an integer, a boolean or a list of them",
+			"claim %s cannot be read, expected a string, an integer, a boolean, a list of them, or an object of objects",
 			rule->name);
 	str_init(&found, a, t->values.bytes);
 	/* Copy each value without its mark, but with its NUL. */

@@ -46,9 +46,15 @@ const char *claim_value_next(const struct token *t, const char *name, const char
 /* Returns whether the claim has this value or, if `value` is NULL, any value. */
 bool claim_has(const struct token *t, const char *name, const char *value);
 
+/* Matches an entry of a deny list. It cannot read an object, which may contain a listed value at
+ * any depth. */
 enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t);
 
-/* Returns the first rule that t does not match, or NULL if it matches all. */
+/* Returns whether one of the rules is for this claim. */
+bool claim_rules_have(const struct claim_rules *rules, const char *name);
+
+/* Returns the first rule that t does not match, or NULL if it matches all. Here, an object matches
+ * by the names of those members whose values are objects. */
 const struct claim_rule *claim_rules_find_unmet(
 	const struct claim_rules *rules, const struct token *t);
 

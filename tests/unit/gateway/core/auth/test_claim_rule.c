@@ -77,6 +77,37 @@ static void a_claim_matches_differs_or_cannot_be_read(void **state)
 	}
 }
 
+static void an_object_meets_a_rule_by_its_members_that_are_objects(void **state)
+{
+	static const struct {
+		const char *payload;
+		bool is_met;
+	} cases[] = {
+		{ "{'c':{'a':{'7':'shop.example'}}}", true },
+		{ "{'c':{'x':1.5,'y':{},'a':{}}}", true },
+		{ "{'c':{'x':{'a':{}}}}", false },
+		{ "{'c':{'a':false,'x':{}}}", false },
+		{ "{'c':{'a':true}}", false },
+		{ "{'c':{'a':[]}}", false },
+		{ "{'c':{'x':'a'}}", false },
+		{ "{'c':[{'a':{}}]}", false },
+		{ "{'c':{}}", false },
+	};
+	struct claim_rule rule = rule_of(*state, "c", "['a']");
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct token t = token_with(*state, cases[i].payload, "c");
+
+		if (!claim_rules_find_unmet(&(struct claim_rules){ &rule, 1 }, &t) !=
+			cases[i].is_met)
+			fail_msg("%s", cases[i].payload);
+		/* Deny lists and rate limits do not read the members. */
+		assert_int_equal(claim_rule_match(&rule, &t), CLAIM_UNREADABLE);
+		assert_null(claim_value_next(&t, "c", NULL));
+		assert_true(claim_has(&t, "c", NULL));
+	}
+}
+
 static void a_claim_that_was_not_selected_cannot_be_read(void **state)
 {
 	const struct claim_rule rule = rule_of(*state, "c", "['a']");
@@ -112,6 +143,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_claim_matches_differs_or_cannot_be_read),
+		WITH_ARENA(an_object_meets_a_rule_by_its_members_that_are_objects),
 		WITH_ARENA(a_claim_that_was_not_selected_cannot_be_read),
 		WITH_ARENA(fewer_values_and_more_claims_are_stricter),
 		WITH_ARENA(a_long_claim_leaves_room_for_the_expected_value),
