@@ -334,12 +334,9 @@ static bool put_key_manager(
 	to->endpoint = from->endpoint;
 	to->proxy_verifies_binding = from->proxy_verifies_binding;
 	to->audience = str_empty(from->audience) || m.is_soap ? NULL : from->audience;
-	if (str_empty(from->audience) != m.is_soap)
+	if (m.is_soap && !str_empty(from->audience))
 		reader_warn(s->whole, "AudienceNotChecked", (struct place){ .path = from->name },
-			"%s",
-			m.is_soap
-				? "audience has no effect with external: false; remove it"
-				: "this Security accepts tokens that were issued for any service; set its audience");
+			"audience has no effect with external: false; remove it");
 	s->tokens_url = m.tokens_url;
 	s->tokens_of = to;
 	return true;

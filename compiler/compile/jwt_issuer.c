@@ -7,6 +7,7 @@
 #include "gateway/core/auth/jwt/discovery.h"
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/signature.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -116,6 +117,9 @@ void jwt_issuer_put(struct reader *r, const struct toolkit_security *security, s
 		r, (struct place){ .path = arena_printf(
 					   r->a, "%s.issuers[%zu].claims", security->name, number),
 			   .at = from->claims });
+	if (issuer_lacks_owner(to))
+		reader_warn(r, "GuardCannotBeMet", (struct place){ .path = security->name }, "%s",
+			public_issuer_explain(r->a, public_issuer_find(to->issuer)));
 	to->scope_prefix = str_empty(from->scope_prefix) ? NULL : from->scope_prefix;
 	to->needs_deny_list = security->has_deny;
 	to->keys = arena_alloc(r->a, (from->n_keys + 1) * sizeof(*to->keys));

@@ -96,8 +96,8 @@ spec:
                       audience:
                         type: string
                         description: >-
-                          The aud claim that tokens must carry, or "*" for any. Without audience, claims and validateSubscription,
-                          a JWT must name no audience, or http://org.wso2.apimgt/gateway. Applies to types JWT, Oauth and apiKey.
+                          The aud claim that tokens must carry, or "*" for any. Without it, a token that names another service is
+                          refused, unless claims names the client. Applies to types JWT, Oauth and apiKey.
                       proxyVerifiesBinding:
                         type: boolean
                         description: >-

@@ -1,5 +1,6 @@
 /* Tokens in the header: those that say themselves what they are, and those that a key manager
  * knows. */
+#include "gateway/core/auth/audience.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/introspection.h"
@@ -8,6 +9,7 @@
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -106,16 +108,16 @@ static bool introspection_is_accepted(
 	struct decision *d, size_t scheme, const struct token *t, bool is_active)
 {
 	const struct contract_scheme *s = &d->core->contract->schemes[scheme];
-	const char *audience = s->audience;
 
 	d->token = t;
 	d->scheme = scheme;
 	d->is_opaque = true;
 	if (!is_active)
 		return decision_refuse(d, inactive_refusal(t));
-	if (audience && !token_has_audience(t, audience))
-		return decision_refuse_audience(d, t, &(struct contract_words){ &audience, 1 });
-	return token_is_usable(d, t, s->proxy_verifies_binding);
+	if (t->has_id_type)
+		return decision_refuse(d, REFUSAL_ID_TOKEN);
+	return audience_check_opaque(d, scheme, t) &&
+	       token_is_usable(d, t, s->proxy_verifies_binding);
 }
 
 static bool opaque_is_good(struct decision *d, size_t scheme)
@@ -300,15 +302,17 @@ static bool refusal_is_closer(const struct token *t, enum refusal_id why, enum r
 	       (earlier != REFUSAL_ISSUER_CLAIM || why != REFUSAL_AUDIENCE);
 }
 
-/* Returns whether the token is Supabase's public key, and the issuer's claims do not list it. */
-static bool token_is_public(const struct contract_issuer *s, const struct token *t)
+/* Checks a genuine token against the entry's claims. Supabase's public key and ID tokens are
+ * refused unless the entry has a rule for the claim that marks them, which then decides. */
+static enum refusal_id issuer_claims_check(const struct contract_issuer *s, const struct token *t)
 {
-	if (!s->shared_key || !t->has_anon_role)
-		return false;
-	for (size_t i = 0; i < s->claims.n; i++)
-		if (str_eq(s->claims.at[i].name, "role"))
-			return false; /* that rule decides */
-	return true;
+	if (issuer_lacks_owner(s) || claim_rules_find_unmet(&s->claims, t))
+		return REFUSAL_ISSUER_CLAIM;
+	if (t->has_anon_role && s->shared_key && !claim_rules_have(&s->claims, "role"))
+		return REFUSAL_PUBLIC_TOKEN;
+	if (t->has_id_type && !claim_rules_have(&s->claims, "typ"))
+		return REFUSAL_ID_TOKEN;
+	return REFUSAL_NONE;
 }
 
 /* Sets d->issuer to the first issuer of the requirement that accepts the token. `unverified` is
@@ -325,10 +329,8 @@ static enum refusal_id issuer_find(
 
 		if (!why && unverified)
 			token_select_values(d->a, d->core, &unverified->token);
-		if (!why && s->claims.n > 0 && claim_rules_find_unmet(&s->claims, t))
-			why = REFUSAL_ISSUER_CLAIM;
-		if (!why && token_is_public(s, t))
-			why = REFUSAL_PUBLIC_TOKEN;
+		if (!why)
+			why = issuer_claims_check(s, t);
 		if (!why) {
 			d->issuer = s;
 			d->verdict->kind =
@@ -339,17 +341,6 @@ static enum refusal_id issuer_find(
 			closest = why;
 	}
 	return closest;
-}
-
-/* Tells the log how a Security without `audience` can accept the token. */
-static bool unexpected_audience_refuse(struct decision *d, const struct token *t)
-{
-	const char *first = utf8_repair(d->a, arena_printf(d->a, "%.70s", t->audience.at));
-
-	d->verdict->detail = arena_printf(d->a,
-		"claim aud is \"%s\"; if such tokens are meant for this API, add to the Security: audience: \"%s\"",
-		first, first);
-	return decision_refuse(d, REFUSAL_AUDIENCE);
 }
 
 /* Tells the log what the Security's entries for the token's issuer expect. */
@@ -366,6 +357,9 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 	if (why == REFUSAL_PUBLIC_TOKEN)
 		d->verdict->detail =
 			"claim role is \"anon\"; to admit it, list it in the Security: claims: {role: [anon, authenticated]}";
+	if (why == REFUSAL_ID_TOKEN)
+		d->verdict->detail =
+			"claim typ is \"ID\" or \"Logout\"; send an access token, or list the type in the Security: claims: {typ: [Bearer, ID]}";
 	if (why != REFUSAL_AUDIENCE && why != REFUSAL_ISSUER_CLAIM)
 		return decision_refuse(d, why);
 	audiences.at = arena_alloc(d->a, r->n_issuers * sizeof(*audiences.at));
@@ -377,13 +371,16 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 			continue;
 		if (s->audience && !token_has_audience(t, s->audience))
 			audiences.at[audiences.n++] = s->audience;
-		else if (unmet && why == REFUSAL_ISSUER_CLAIM)
+		else if (why == REFUSAL_ISSUER_CLAIM && issuer_lacks_owner(s))
+			d->verdict->detail =
+				public_issuer_explain(d->a, public_issuer_find(s->issuer));
+		else if (why == REFUSAL_ISSUER_CLAIM && unmet)
 			d->verdict->detail = claim_rule_explain(d->a, unmet, t);
 	}
 	if (why != REFUSAL_AUDIENCE)
 		return decision_refuse(d, why);
 	return audiences.n > 0 ? decision_refuse_audience(d, t, &audiences)
-			       : unexpected_audience_refuse(d, t);
+			       : audience_refuse_unexpected(d, t);
 }
 
 static bool operation_has_shared_key(const struct decision *d)

@@ -42,7 +42,7 @@ static void read_active(
 	t->client = text(o, "client_id");
 	token_read_application(a, o, NULL, t);
 	t->application_tier = "Unlimited";
-	t->scope = token_scopes(a, o);
+	token_read_scopes(a, o, t);
 	t->audience = token_audience(a, json_get(o, "aud"));
 	t->sandbox = str_eq(json_get_str(o, "keytype"), "SANDBOX");
 	token_read_purpose(o, t);

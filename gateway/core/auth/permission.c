@@ -3,6 +3,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/subscription.h"
 #include "gateway/core/decision.h"
+#include "lib/base/arena.h"
 
 static bool scopes_suffice(const struct contract_operation *op, const struct credential *c)
 {
@@ -18,6 +19,21 @@ static bool scopes_suffice(const struct contract_operation *op, const struct cre
 		if (!token_has_scope(c->token, &scopes->at[i], 1))
 			return false;
 	return token_has_scope(c->token, scopes->at, scopes->n);
+}
+
+/* Returns advice for the log if the token has a missing scope as a role, and otherwise NULL. */
+static const char *ignored_role_explain(struct arena *a, const struct credential *c)
+{
+	for (size_t i = 0; i < c->required_scopes.n; i++) {
+		const char *const *scope = &c->required_scopes.at[i];
+
+		if (words_have_any(c->token->ignored_roles, scope, 1) &&
+			!token_has_scope(c->token, scope, 1))
+			return arena_printf(a,
+				"roles do not count as scopes in a token with the claim scope; to require the role instead, write the rule scopes: [], claims: {roles: [\"%.100s\"]}",
+				*scope);
+	}
+	return NULL;
 }
 
 /* The portal grants scopes for the token's subscriptions, so they count at no other API. */
@@ -65,7 +81,7 @@ struct permission permission_decide(const struct decision *d, const struct crede
 		const bool is_opaque = c->kind == CREDENTIAL_OPAQUE_TOKEN;
 
 		return (struct permission){ is_opaque ? REFUSAL_OPAQUE_SCOPE : REFUSAL_SCOPE,
-			NULL };
+			ignored_role_explain(d->a, c) };
 	}
 	return (struct permission){ subscription_refusal(d, c), NULL };
 }

@@ -1,6 +1,8 @@
-/* Values in a Security's file that both the operator and gateways interpret. */
+/* Values and rules of a Security that both the operator and gateways interpret. */
 #ifndef LIB_API_CALLER_ADMISSION_H
 #define LIB_API_CALLER_ADMISSION_H
+
+struct arena;
 
 /* An entry with this `audience` accepts tokens for any audience. */
 #define SECURITY_ANY_AUDIENCE "*"
@@ -16,5 +18,20 @@
 #define SECURITY_OTHER_TYPE "has another type now"
 #define SECURITY_OTHER_KEY_MANAGER "no longer names this key manager"
 #define SECURITY_DENY_TOO_LARGE "has a deny list that is too large"
+
+/* Returns whether an entry that requires this claim needs no `audience`. Such a claim names the
+ * client, or it names the issuer in order to accept all of its tokens. */
+bool claim_replaces_audience(const char *claim);
+
+/* An issuer that serves all customers of a service and lets them choose the audience, as GitHub
+ * Actions does. Its entry admits nobody, unless it requires a claim that names an owner. */
+struct public_issuer;
+
+/* Returns NULL if the issuer is not public, or is NULL. */
+const struct public_issuer *public_issuer_find(const char *issuer);
+bool public_issuer_has_owner_claim(const struct public_issuer *p, const char *claim);
+
+/* Returns the message, with its remedy, for an entry that names no owner. */
+const char *public_issuer_explain(struct arena *a, const struct public_issuer *p);
 
 #endif

@@ -2,6 +2,7 @@
 
 import hashlib
 import itertools
+import json
 
 import pytest
 
@@ -11,9 +12,11 @@ from support.world import api_key, api_keys, base64url, key_manager, openssl
 
 GATEWAY = "http://org.wso2.apimgt/gateway"
 ANY_PATH = "paths: {/**: {get: {}}}\n"
+CALL_NUMBERS = itertools.count()
+GITHUB, GITLAB = "https://token.actions.githubusercontent.com", "https://gitlab.com"
 
 
-def serve(world, text, issuers, **of_key_manager):
+def serve(world, text, issuers, variables=None, **of_key_manager):
     """Serves a document at /a. `issuers` has the further members of each issuer of the Security "staff"."""
     keys = [{"pem": world.tokens.pem}]
     securities = [
@@ -30,10 +33,23 @@ def serve(world, text, issuers, **of_key_manager):
         GATEWAY_WORKERS="1",
         GATEWAY_CLIENT_BUDGET="0",
         GATEWAY_CLIENT_TRUST_DIR=str(world.folder / "trust"),
+        **variables or {},
     )
     gateway.write_credentials("opaque", key_manager())
     gateway.write_credentials("keys", api_keys(False))
     return gateway.start()
+
+
+def opaque(**members):
+    """Returns the header with a token of the client "shop", whose introspection response has these further members."""
+    return {"Authorization": "Bearer good-with-" + json.dumps(members).encode().hex()}
+
+
+def detail(gateway, headers):
+    """Makes a call, and returns the detail of its log line."""
+    path = f"/a/logged/{next(CALL_NUMBERS)}"
+    call(gateway, path, headers)
+    return gateway.logged(path)[0].get("detail")
 
 
 @pytest.mark.story
@@ -52,8 +68,110 @@ def a_token_that_names_an_audience_needs_a_security_that_selects_it(world, _):
         for issuer in issuers:
             token = bearer(world, issuer, **({} if audience is None else {"aud": audience}))
             expect(gateway, [("/x", token, 200 if issuer in accepting.split() else 401)] * 2)
-    call(gateway, "/a/logged", bearer(world, "plain", aud="payroll"))
-    assert gateway.logged("/a/logged")[0]["detail"].endswith('add to the Security: audience: "payroll"')
+    return gateway
+
+
+@pytest.mark.story
+def only_a_claim_for_the_client_or_the_issuer_replaces_the_audience(world, _):
+    statuses = dict.fromkeys(("aud", "azp", "client_id", "cid", "appid", "iss"), 200)
+    statuses |= dict.fromkeys(("hd", "sub", "tid", "typ", "AZP"), 401)
+    issuers = {claim: {"claims": {claim: [claim], "team": ["red"]}} for claim in statuses}
+    gateway = serve(world, "security: [staff: []]\n" + ANY_PATH, issuers)
+    for claim, status in statuses.items():
+        claims = {"aud": "payroll", "team": "red", claim: claim}
+        expect(gateway, [("/x", bearer(world, claim, **claims), status)] * 2)
+    expect(gateway, [("/x", bearer(world, "hd", hd="hd", team="red"), 200)] * 2)
+    return gateway
+
+
+@pytest.mark.story
+def an_opaque_token_for_another_service_needs_an_audience(world, _):
+    gateway = serve(world, "security: [opaque: []]\n" + ANY_PATH, {"staff": {}})
+    for audience in (None, [], GATEWAY, ["account", "gateway"], "shop", ["shop"]):
+        expect(gateway, [("/x", opaque(aud=audience), 200)] * 2)
+    for audience in ("payroll", "account", "shops", "*", ["shop", "payroll"]):
+        expect(gateway, [("/x", opaque(aud=audience), 401)] * 2)
+    assert detail(gateway, opaque(aud="payroll")).endswith('audience: "payroll"')
+    assert detail(gateway, opaque(aud="account")).endswith("(in Keycloak, with a mapper)")
+    return gateway
+
+
+@pytest.mark.story
+def the_log_advises_only_an_audience_that_selects_the_api(world, _):
+    gateway = serve(world, "security: [staff: []]\n" + ANY_PATH, {"staff": {}})
+    for claims, advice in (
+        ({"aud": "payroll"}, 'add to the Security: audience: "payroll"'),
+        ({"aud": ["account", "payroll"], "nonce": "1", "scope": "read"}, 'audience: "payroll"'),
+        ({"aud": "account"}, "claims: {azp: [CLIENT]}"),
+        ({"aud": ["realm-management", "account"]}, "claims: {azp: [CLIENT]}"),
+        ({"aud": "*"}, "claims: {azp: [CLIENT]}"),
+        ({"aud": "web", "typ": "ID"}, "send an access token"),
+        ({"aud": "web", "token_use": "id"}, "send an access token"),
+        ({"aud": "web", "at_hash": "1"}, "send an access token"),
+        ({"aud": "web", "nonce": "1"}, "send an access token"),
+    ):
+        found = detail(gateway, bearer(world, "staff", **claims))
+        assert advice in found and ("audience: " in found) == ("audience: " in advice), found
+    return gateway
+
+
+@pytest.mark.story(
+    variants=[
+        ("{name}, for GitHub", GITHUB, "repository_id", ("iss", "ref", "actor", "job_workflow_ref", "project_id")),
+        ("{name}, for GitLab", GITLAB, "project_id", ("iss", "ref", "user_login", "repository_id")),
+    ]
+)
+def an_entry_for_a_public_issuer_needs_an_owner(world, _, issuer, owner, weak_claims):
+    common = dict.fromkeys(weak_claims, issuer)
+    rules = [{}, *({claim: [issuer]} for claim in weak_claims), {owner: [7]}, {"sub": ["job"]}]
+    entries = [{"issuer": issuer, "audience": "shop", "claims": claims} for claims in rules]
+    securities = [
+        {"name": name, "type": "JWT", "issuers": [entry | {"keys": [{"pem": world.tokens.pem}]} for entry in chosen]}
+        for name, chosen in {"all": entries, "weak": entries[:-2]}.items()
+    ]
+    text = "paths: {/all: {get: {security: [all: []]}}, /**: {get: {security: [weak: []]}}}"
+    contract = compile_documents(world, {"a.yaml": document("A", "/a", text)}, securities)
+    gateway = world.gateway(contract, GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0").start()
+    own, job, stranger = (
+        bearer(world, issuer, aud="shop", **common | claims) for claims in ({owner: "7"}, {"sub": "job"}, {owner: "8"})
+    )
+    expect(gateway, [("/all", own, 200), ("/all", job, 200), ("/all", stranger, 401), ("/weak", own, 401)])
+    assert detail(gateway, stranger).startswith(f"anybody can get tokens from {issuer}")
+    return gateway
+
+
+@pytest.mark.story
+def id_and_logout_tokens_are_refused_unless_their_type_is_listed(world, _):
+    issuers = {"staff": {}, "listed": {"claims": {"typ": ["Bearer", "ID", "Refresh"]}}}
+    text = "paths: {/opaque: {get: {security: [opaque: []]}}, /**: {get: {security: [staff: []]}}}"
+    gateway = serve(world, text, issuers)
+    for typ, statuses in {"Bearer": (200, 200), "ID": (401, 200), "Logout": (401, 401), "Refresh": (401, 401)}.items():
+        for issuer, status in zip(issuers, statuses, strict=True):
+            expect(gateway, [("/x", bearer(world, issuer, typ=typ), status)] * 2)
+        expect(gateway, [("/opaque", opaque(typ=typ), statuses[0])] * 2)
+    expect(gateway, [("/x", bearer(world, "staff", token_use="id", at_hash="1"), 200)])
+    assert detail(gateway, bearer(world, "staff", typ="ID")).endswith("claims: {typ: [Bearer, ID]}")
+    return gateway
+
+
+@pytest.mark.story
+def roles_count_as_scopes_only_without_the_claim_scope(world, _):
+    gateway = serve(world, "security: [staff: [admin], opaque: [admin]]\n" + ANY_PATH, {"staff": {}})
+    for claims, status in (
+        ({"scope": None}, 200),
+        ({"scope": None, "scp": "read"}, 200),
+        ({"scope": "read admin"}, 200),
+        ({"scope": "read"}, 403),
+        ({"scope": "read", "scp": "read"}, 403),
+        ({"scope": ""}, 403),
+        ({"scope": []}, 403),
+    ):
+        for caller in (bearer(world, "staff", roles=["admin"], **claims), opaque(roles=["admin"], **claims)):
+            expect(gateway, [("/x", caller, status)] * 2)
+    expect(gateway, [("/x", bearer(world, "staff", roles=["admin"]), 200)])
+    cached = bearer(world, "staff", scope="read", roles=["admin"])
+    assert detail(gateway, cached).endswith('scopes: [], claims: {roles: ["admin"]}')
+    assert detail(gateway, bearer(world, "staff", scope="read", roles=["clerk"])) is None
     return gateway
 
 
@@ -61,7 +179,7 @@ def a_token_that_names_an_audience_needs_a_security_that_selects_it(world, _):
 def refresh_tokens_are_refused(world, _):
     gateway = serve(world, "security: [staff: []]\n" + ANY_PATH, {"staff": {}})
     statuses = {"refresh": 401, "Refresh": 401, "REFRESH_TOKEN": 401, "access": 200, "Bearer": 200, "no-refresh": 200}
-    for claim, value in itertools.product(("token_type", "token_use", "type", "typ"), statuses):
+    for claim, value in itertools.product(("token_type", "tokenType", "token_use", "type", "typ"), statuses):
         expect(gateway, [("/x", bearer(world, "staff", **{claim: value}), statuses[value])] * 2)
     expect(
         gateway,

@@ -91,6 +91,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             said["aud"] = ["account", "shop"]
         if "-bound-" in token:
             said["cnf"] = {"x5t#S256": base64.urlsafe_b64encode(bytes.fromhex(token.split("-")[-1])).decode().rstrip("=")}
+        if "-with-" in token:
+            said |= json.loads(bytes.fromhex(token.split("-")[-1]))
         if "short" in token:
             said["exp"] = int(time.time()) + validatekey.SHORT_S
         if "old" in token:

@@ -1,5 +1,6 @@
 #include "gateway/core/auth/jwt/token.h"
 
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwt/signature.h"
 #include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
@@ -20,7 +21,8 @@ struct token token_empty(void)
 		.application_tier = "",
 		.api_tier = "",
 		.plan = "",
-		.scope = "" };
+		.scope = "",
+		.ignored_roles = "" };
 }
 
 /* ---- reading ---- */
@@ -106,29 +108,35 @@ struct texts token_audience(struct arena *a, const struct json *aud)
 	return (struct texts){ s.ptr, s.len };
 }
 
-static void scopes_add(struct str *s, const char *scopes)
+static void words_add(struct str *s, const char *words)
 {
 	if (s->len > 0)
 		str_add(s, " ");
-	str_add(s, scopes);
+	str_add(s, words);
 }
 
-const char *token_scopes(struct arena *a, const struct json *claims)
+static void claim_words_add(struct str *s, const struct json *claim)
 {
-	static const char *const names[] = { "scope", "scp", "roles" };
-	struct str s;
+	if (json_is_str(claim))
+		words_add(s, json_str(claim));
+	json_foreach (v, json_is_array(claim) ? claim : NULL)
+		if (!str_empty(json_str(v)) && !strchr(json_str(v), ' '))
+			words_add(s, json_str(v));
+}
 
-	str_init(&s, a, (size_t)4 * TOKEN_MAX_BYTES);
-	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-		const struct json *claim = json_get(claims, names[i]);
+void token_read_scopes(struct arena *a, const struct json *claims, struct token *t)
+{
+	const struct json *scope = json_get(claims, "scope");
+	struct str scopes, ignored;
 
-		if (json_is_str(claim))
-			scopes_add(&s, json_str(claim));
-		json_foreach (v, json_is_array(claim) ? claim : NULL)
-			if (!str_empty(json_str(v)) && !strchr(json_str(v), ' '))
-				scopes_add(&s, json_str(v));
-	}
-	return s.ptr;
+	str_init(&scopes, a, (size_t)4 * TOKEN_MAX_BYTES);
+	str_init(&ignored, a, TOKEN_MAX_BYTES);
+	claim_words_add(&scopes, scope);
+	claim_words_add(&scopes, json_get(claims, "scp"));
+	claim_words_add(
+		scope && !json_is_null(scope) ? &ignored : &scopes, json_get(claims, "roles"));
+	t->scope = scopes.ptr;
+	t->ignored_roles = ignored.ptr;
 }
 
 struct texts token_subscribed(struct arena *a, const struct json *apis)
@@ -183,15 +191,28 @@ const char *token_backend_jwt(const char *text)
 	return or_empty(text);
 }
 
+/* Cognito marks its ID tokens. Other issuers only add claims of OpenID Connect, but some put the
+ * nonce into access tokens, too. */
+static bool claims_resemble_id_token(const struct json *claims)
+{
+	return str_eq(json_get_str(claims, "token_use"), "id") || json_get(claims, "at_hash") ||
+	       (json_get(claims, "nonce") && !json_get(claims, "scope") &&
+		       !json_get(claims, "scp"));
+}
+
 void token_read_purpose(const struct json *claims, struct token *t)
 {
-	static const char *const names[] = { "token_type", "token_use", "type", "typ" };
+	static const char *const names[] = { "token_type", "tokenType", "token_use", "type",
+		"typ" };
+	const char *type = json_get_str(claims, "typ");
 	const struct json *cnf = json_get(claims, "cnf");
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		t->is_refresh_token |= type_is_refresh(claims, names[i]);
 	/* Keycloak's offline tokens are refresh tokens that outlive the session. */
-	t->is_refresh_token |= str_eq(json_get_str(claims, "typ"), "Offline");
+	t->is_refresh_token |= str_eq(type, "Offline");
+	t->has_id_type = str_eq(type, "ID") || str_eq(type, "Logout");
+	t->resembles_id_token = t->has_id_type || claims_resemble_id_token(claims);
 	if (!cnf || json_is_null(cnf) || (json_is_object(cnf) && !json_first(cnf)))
 		return;
 	t->binding = json_len(cnf) == 1 ? or_empty(json_get_str(cnf, "x5t#S256")) : "";
@@ -214,7 +235,7 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 	t->client = "";
 	t->subject = or_empty(json_id(a, json_get(claims, "sub")));
 	token_read_application(a, claims, json_get(claims, "application"), t);
-	t->scope = token_scopes(a, claims);
+	token_read_scopes(a, claims, t);
 	t->subscribed = token_subscribed(a, json_get(claims, "subscribedAPIs"));
 	t->sandbox = str_eq(json_get_str(claims, "keytype"), "SANDBOX");
 	t->has_anon_role = str_eq(json_get_str(claims, "role"), "anon");
@@ -305,14 +326,36 @@ bool token_has_audience(const struct token *t, const char *audience)
 	return str_eq(audience, SECURITY_ANY_AUDIENCE) || texts_have(t->audience, audience);
 }
 
+bool token_has_default_audience(const struct token *t)
+{
+	return t->audience.bytes <= sizeof("") ||
+	       texts_have(t->audience, SECURITY_GATEWAY_AUDIENCE);
+}
+
+/* A shared key belongs to one application, so any claim suffices beside it. */
+static bool issuer_selects_application(const struct contract_issuer *s)
+{
+	for (size_t i = 0; i < s->claims.n; i++)
+		if (s->shared_key || claim_replaces_audience(s->claims.at[i].name))
+			return true;
+	return s->validate_subscription;
+}
+
 bool issuer_accepts_audience(const struct contract_issuer *s, const struct token *t)
 {
-	const bool names_audience = t->audience.bytes > sizeof("");
-
 	if (s->audience)
 		return token_has_audience(t, s->audience);
-	return !names_audience || s->claims.n > 0 || s->validate_subscription ||
-	       texts_have(t->audience, SECURITY_GATEWAY_AUDIENCE);
+	return token_has_default_audience(t) || issuer_selects_application(s);
+}
+
+bool issuer_lacks_owner(const struct contract_issuer *s)
+{
+	const struct public_issuer *issuer = public_issuer_find(s->issuer);
+
+	for (size_t i = 0; issuer && i < s->claims.n; i++)
+		if (public_issuer_has_owner_claim(issuer, s->claims.at[i].name))
+			return false;
+	return issuer != NULL;
 }
 
 enum refusal_id token_claims(
@@ -336,17 +379,22 @@ bool key_is_current(const struct contract_key *k, int64_t now_s)
 	return k->not_before <= now_s && now_s <= k->not_after;
 }
 
-bool token_has_scope(const struct token *t, const char *const *scopes, size_t n)
+bool words_have_any(const char *words, const char *const *wanted, size_t n)
 {
-	for (const char *p = t->scope; *p; p += *p == ' ') {
+	for (const char *p = words; *p; p += *p == ' ') {
 		size_t len = strcspn(p, " ");
 
 		for (size_t i = 0; len > 0 && i < n; i++)
-			if (strlen(scopes[i]) == len && memcmp(scopes[i], p, len) == 0)
+			if (strlen(wanted[i]) == len && memcmp(wanted[i], p, len) == 0)
 				return true;
 		p += len;
 	}
 	return false;
+}
+
+bool token_has_scope(const struct token *t, const char *const *scopes, size_t n)
+{
+	return words_have_any(t->scope, scopes, n);
 }
 
 bool subscription_is_for(const char *gateway, const char *object)

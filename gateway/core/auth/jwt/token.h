@@ -46,6 +46,7 @@ struct token {
 	const char *api_tier;	    /* of the API that is called, unless its document names one */
 	const char *plan;	    /* of a consumer */
 	const char *scope;	    /* words between blanks; from a text or a list of words */
+	const char *ignored_roles;  /* in the same form; the claim roles of a token with scope */
 	struct texts subscribed;    /* name, version, tier, gateway, name, … */
 	struct texts introspected;  /* all claims as JSON: the key manager's, or a consumer's */
 	struct texts claims;	    /* name, value, name, …: see claims.h */
@@ -54,6 +55,8 @@ struct token {
 	bool has_application; /* all users of the application share its subscription's limit */
 	bool is_consumer;
 	bool is_refresh_token;
+	bool has_id_type;	 /* the claim typ marks an ID token or a logout token */
+	bool resembles_id_token; /* a guess, which only chooses the advice in the log */
 	bool has_anon_role; /* marks the key that Supabase gives to every browser */
 	bool has_exp;
 	bool has_nbf;
@@ -88,10 +91,12 @@ struct token_parts {
 struct texts token_audience(struct arena *a, const struct json *aud);
 struct texts token_subscribed(struct arena *a, const struct json *apis);
 
-/* Words between blanks, from scope (RFC 8693), scp and roles (Entra ID); each a text or a list. */
-const char *token_scopes(struct arena *a, const struct json *claims);
+/* Sets t->scope from the claims scope (RFC 8693), scp and roles (Entra ID), each a text or a list.
+ * If there is a claim scope, the roles go into t->ignored_roles instead, because they describe the
+ * user and not what the client was granted. */
+void token_read_scopes(struct arena *a, const struct json *claims, struct token *t);
 
-/* Sets t->is_refresh_token and t->binding from a JWT's claims or an introspection response. */
+/* Sets the token's type and binding from a JWT's claims or an introspection response. */
 void token_read_purpose(const struct json *claims, struct token *t);
 
 /* A NumericDate, without its fraction. False: the claim is something else. */
@@ -122,10 +127,15 @@ bool token_signed_by(const struct token_parts *p, const struct contract_key *k);
 /* Returns whether the token names this audience. Every token has the audience "*". */
 bool token_has_audience(const struct token *t, const char *audience);
 
-/* Returns whether the token is meant for a gateway that trusts this issuer. If nothing in the
- * issuer's entry selects its tokens, a token must name no audience, or that of WSO2's gateway (RFC
- * 7519, 4.1.3). */
+/* Returns whether the token names no audience, or that of WSO2's gateway. */
+bool token_has_default_audience(const struct token *t);
+
+/* Returns whether the token is meant for a gateway that trusts this issuer (RFC 7519, 4.1.3). If
+ * nothing in the issuer's entry selects the application, the token needs the default audience. */
 bool issuer_accepts_audience(const struct contract_issuer *s, const struct token *t);
+
+/* Returns whether the entry admits nobody, because its issuer is public (see admission.h). */
+bool issuer_lacks_owner(const struct contract_issuer *s);
 
 /* REFUSAL_NONE if the claims satisfy the issuer at this time. The signature is not
  * looked at. */
@@ -133,6 +143,9 @@ enum refusal_id token_claims(
 	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s);
 
 bool key_is_current(const struct contract_key *k, int64_t now_s);
+
+/* Returns whether `words`, which are separated by blanks, contain one of the n wanted words. */
+bool words_have_any(const char *words, const char *const *wanted, size_t n);
 bool token_has_scope(const struct token *t, const char *const *scopes, size_t n);
 
 /* An entry of subscribedAPIs may name the API object whose gateway it is for, since two namespaces

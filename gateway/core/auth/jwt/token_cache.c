@@ -230,6 +230,7 @@ static const size_t texts[] = {
 	offsetof(struct token, api_tier),
 	offsetof(struct token, plan),
 	offsetof(struct token, scope),
+	offsetof(struct token, ignored_roles),
 };
 
 static const size_t lists[] = {

@@ -6,6 +6,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/revoked.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -110,7 +111,8 @@ static struct verdict call_with(struct fixture *f, enum form form, const char *j
 		json_format(a,
 			"{'active':true,'iss':%s,'aud':%s,'jti':%s,'subscribedAPIs':["
 			"{'name':'Store','version':%s,'gateway':%s,'subscriptionTier':'Unlimited'}]}",
-			f->issuer, form == API_KEY ? API_KEY_PORTAL_AUDIENCE : "gateway", jti,
+			f->issuer,
+			form == API_KEY ? API_KEY_PORTAL_AUDIENCE : SECURITY_GATEWAY_AUDIENCE, jti,
 			f->version, f->gateway));
 	const char *token = form == OPAQUE ? sha256_hex(a, claims, strlen(claims))
 					   : a_token(a, test_key(0), claims);
