@@ -198,9 +198,10 @@ static void issuers_add(const struct audit *audit, const struct contract_operati
 
 	vec_foreach (const struct security_entry *, e, &s->spec.entries) {
 		const bool is_portal = declared_names_portal(audit->in, e);
-		/* The portal's scopes count only at the APIs that a token is subscribed to. */
-		const bool is_needed =
-			e->validate_subscription || (is_portal && tokens_need_scopes(op));
+		/* A certificate is another key than the portal's, under the same issuer. Its tokens
+		 * need a subscription only for their scopes. */
+		const bool is_needed = e->validate_subscription ||
+				       (is_portal && (!e->certificate || tokens_need_scopes(op)));
 		const char *need = is_needed ? "needed" : "not needed";
 
 		if (s->spec.type == SECURITY_OAUTH)

@@ -280,9 +280,6 @@ class Model:
         subscription = application.subscription(entry)
         if subscription and subscription.status == "blocked":
             return "blocked by the team" if subscription.keeps_credentials else "blocked"
-        if credential.kind == "jwt" and "unsubscribed" in securities and not needs_admin:
-            return None
-
         if not subscription or subscription.status != "active":
             return "spared, but unsubscribed" if credential.was_spared_at(entry) else "no active subscription"
         if credential.kind == "opaque":

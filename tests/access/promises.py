@@ -64,9 +64,6 @@ class Observation:
     def admitted(self):
         return {(caller, place) for (caller, place, _), (status, _) in self.calls.items() if status == 200}
 
-    def checks_subscriptions(self, place):
-        return "unsubscribed" not in self.manifests[place[0]].securities
-
 
 class Promises:
     def __init__(self, counts):
@@ -233,10 +230,7 @@ class Promises:
         shown, manifest = now.documents[self.newcomer], now.manifests[self.newcomer[0]]
         declared = {setting: getattr(manifest, setting) for setting in SETTINGS}
         self.require(4, shown.settings == declared and not shown.subscribers, f"{self.newcomer} begins as {shown}")
-        if now.checks_subscriptions(self.newcomer):
-            self.require(
-                4, all(place != self.newcomer for _, place in now.admitted()), f"{self.newcomer} admits a caller"
-            )
+        self.require(4, all(place != self.newcomer for _, place in now.admitted()), f"{self.newcomer} admits a caller")
 
     # ---- what later steps are compared with ----
 

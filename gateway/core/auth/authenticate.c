@@ -271,7 +271,8 @@ static struct permission header_permission(const struct decision *d)
 
 	if (d->issuer) {
 		c.kind = CREDENTIAL_JWT;
-		c.needs_subscription = d->issuer->validate_subscription;
+		c.needs_subscription =
+			d->issuer->validate_subscription || d->token->is_signed_by_portal;
 	} else if (d->is_opaque) {
 		c.kind = CREDENTIAL_OPAQUE_TOKEN;
 		c.needs_subscription = d->token->needs_subscription;

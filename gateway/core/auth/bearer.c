@@ -402,6 +402,21 @@ static const struct cache_key *token_key_get(struct decision *d)
 	return &d->token_key;
 }
 
+/* Returns whether one of the portal's keys has signed the token that d->issuer has just verified.
+ * The issuer's name does not suffice, because WSO2's sample token has the same one. The keys that
+ * the pod got at its start do not suffice either, because the portal rotates them. */
+static bool signer_is_portal(const struct decision *d, const struct token *t)
+{
+	const struct core *core = d->core;
+	const size_t issuer = (size_t)(d->issuer - core->contract->issuers);
+
+	if (!t->signer)
+		return false;
+	if (jwks_are_from_portal(core->jwks, issuer) && jwks_knows(core->jwks, issuer, t->signer))
+		return true;
+	return token_is_from_portal(core, t) && jwk_set_has_key(&core->portal.keys, t->signer);
+}
+
 static bool token_is_good(struct decision *d)
 {
 	const struct cache_key *key = token_key_get(d);
@@ -433,6 +448,7 @@ static bool token_is_good(struct decision *d)
 			d->token = &d->parts.token;
 		return token_refuse(d, &d->parts.token, why);
 	}
+	d->parts.token.is_signed_by_portal = signer_is_portal(d, &d->parts.token);
 	claims_select(d->a, d->core->contract, &d->parts.token);
 	d->token = &d->parts.token;
 	cache_put(d->core->cache, key, d->token);

@@ -4,16 +4,17 @@ import http.client
 
 import pytest
 
-from support.portal import Portal, a_token, head, portal_variables, started
+from support.portal import Portal, a_token, head, portal_variables, started, subscribed
 from support.world import CLAIMS, PATIENCE, api_key, free_port, get, in_parallel, running
 
 PATH = "/store/v1.0.0/products"
+SUBSCRIBED = subscribed("Online-Store", "v1.0.0", "online/store")
 
 
 @pytest.mark.story
 def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world, _):  # full (wide): it takes long
     port = free_port()
-    good, revoked = a_token(world, "good"), a_token(world, "revoked")
+    good, revoked = a_token(world, "good", **SUBSCRIBED), a_token(world, "revoked", **SUBSCRIBED)
     key = world.tokens.sign(
         CLAIMS
         | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]}
@@ -50,7 +51,7 @@ def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world
 
 @pytest.mark.story
 def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world, _):
-    port, token = free_port(), a_token(world, "good")
+    port, token = free_port(), a_token(world, "good", **SUBSCRIBED)
     with running(Portal(port)) as portal:
         portal.broken = [lambda out: out.write(head("502 Bad Gateway", "Content-Length: 0"))] * 3
         gateway = started(world, port, **portal_variables(world))

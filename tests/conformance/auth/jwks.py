@@ -80,7 +80,7 @@ def keys_of_the_start_count_while_their_url_is_away(world, _):
     gone.stop()
     first = algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="first")
     gateway = started(world, f"http://127.0.0.1:{gone.port}/", PORTAL_ISSUER=CLAIMS["iss"], PORTAL_KEYS=json.dumps({"keys": [first]}))
-    assert status(gateway, token(world, "P-256", "ES256", "first")) == 200
+    assert status(gateway, token(world, "P-256", "ES256", "first", subscribedAPIs=[{"name": "A", "version": "v1"}])) == 200
     assert status(gateway, token(world, "P-384", "ES384", "other")) == 503
     return gateway
 

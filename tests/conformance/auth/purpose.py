@@ -6,9 +6,12 @@ import json
 
 import pytest
 
+from support import algorithms
 from support.calls import bearer, call, expect
 from support.compiled import compile_documents, curl, document
-from support.world import api_key, api_keys, base64url, key_manager, openssl
+from support.jwks import Issuer
+from support.portal import Portal, portal_variables
+from support.world import api_key, api_keys, base64url, free_port, key_manager, openssl, running
 
 GATEWAY = "http://org.wso2.apimgt/gateway"
 ANY_PATH = "paths: {/**: {get: {}}}\n"
@@ -137,6 +140,39 @@ def an_entry_for_a_public_issuer_needs_an_owner(world, _, issuer, owner, weak_cl
     )
     expect(gateway, [("/all", own, 200), ("/all", job, 200), ("/all", stranger, 401), ("/weak", own, 401)])
     assert detail(gateway, stranger).startswith(f"anybody can get tokens from {issuer}")
+    return gateway
+
+
+@pytest.mark.story
+def a_token_with_the_portals_signature_needs_a_subscription(world, _):
+    """The gateway knows the portal's RSA key from its start, and learns of the rotated one only from the portal's URL."""
+
+    def signed(kind, **claims):
+        key = world.tokens.key if kind == "RSA" else world.tokens.kinds[kind]
+        algorithm = {"RSA": "RS256", "P-256": "ES256", "P-384": "ES384"}[kind]
+        return {"Authorization": "Bearer " + algorithms.sign(key, algorithm, {"iss": "portal"} | claims)}
+
+    port = free_port()
+    with running(Issuer(), Issuer(), Portal(port)) as (portal, namesake, _):
+        kinds = world.tokens.kinds
+        portal.keys = [
+            algorithms.jwk(kinds["P-256"], "P-256"),
+            algorithms.jwk(kinds["P-521"], "P-521", apim_api_keys=True),
+        ]
+        namesake.keys = [algorithms.jwk(kinds["P-384"], "P-384")]
+        entries = [{"keys": [{"pem": world.tokens.pem}]}]
+        entries += [{"jwksUrl": f"http://127.0.0.1:{issuer.port}/"} for issuer in (portal, namesake)]
+        securities = [{"name": "team", "type": "JWT", "issuers": [{"issuer": "portal"} | entry for entry in entries]}]
+        documents = {"a.yaml": document("A", "/a", "security: [team: []]\n" + ANY_PATH)}
+        gateway = world.gateway(
+            compile_documents(world, documents, securities),
+            GATEWAY_WORKERS="1",
+            PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/gateway/live",
+            **portal_variables(world, "portal"),
+        ).start()
+        for kind, status in {"RSA": 403, "P-256": 403, "P-384": 200}.items():
+            expect(gateway, [("/x", signed(kind), status)] * 2)
+            expect(gateway, [("/x", signed(kind, subscribedAPIs=[{"name": "A", "version": "v1"}]), 200)] * 2)
     return gateway
 
 

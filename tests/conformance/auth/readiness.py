@@ -5,7 +5,7 @@ import http.client
 import pytest
 
 from support.pod import Pod
-from support.portal import Portal, a_token, portal_variables
+from support.portal import Portal, a_token, portal_variables, subscribed
 from support.replicas import Replicas
 from support.shared import SharedPod, Volume, api
 from support.world import CLAIMS, PATIENCE, free_port, get, running, wait
@@ -53,7 +53,7 @@ def a_pod_with_only_the_portal_s_callers_is_unready_until_it_has_a_list(world, _
     with running(Portal(port)):
         for gateway in (dedicated, closed.gateway):
             wait("readiness", gateway.is_healthy)
-            assert get(gateway, "/a/secured", a_token(world, "good"))[0] == 200
+            assert get(gateway, "/a/secured", a_token(world, "good", **subscribed("Shop", "1", "online/a")))[0] == 200
     return dedicated
 
 

@@ -121,10 +121,10 @@ def needs_scope(operation, alternative, kind):
     return False
 
 
-def lacks_subscription(credential, uses_scope):
-    """Security "staff" has validateSubscription, and "portal" does not."""
+def lacks_subscription(credential):
+    """Security "staff" has validateSubscription, and the portal's tokens need a subscription without it."""
     kind, person = credential.kind, credential.person
-    if not kind.issuer or (kind.name == "portal-jwt" and not uses_scope):
+    if not kind.issuer:
         return False
     return person in ("unsubscribed", "elsewhere") or (person == "unbound" and kind.issuer == "portal")
 
@@ -139,7 +139,7 @@ def is_permitted(operation, alternative, credential):
     uses_scope = needs_scope(operation, alternative, credential.kind)
     if uses_scope and (credential.person == "no-scope" or not credential.kind.has_scopes):
         return False
-    return not is_denied(operation, credential) and not lacks_subscription(credential, uses_scope)
+    return not is_denied(operation, credential) and not lacks_subscription(credential)
 
 
 def has_claims(operation, caller):

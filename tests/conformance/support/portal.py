@@ -88,8 +88,13 @@ def started(world, port, **environment):
     return world.gateway(PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/gateway/live", **API, **environment).start()
 
 
-def a_token(world, jti):
-    return world.tokens.sign({**CLAIMS, "jti": jti})
+def a_token(world, jti, **claims):
+    return world.tokens.sign({**CLAIMS, "jti": jti, **claims})
+
+
+def subscribed(title, version, gateway):
+    """Returns the claim that a token needs if the portal's key has signed it."""
+    return {"subscribedAPIs": [{"name": title, "version": version, "gateway": gateway}]}
 
 
 def head(status, *headers):

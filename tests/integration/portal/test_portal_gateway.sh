@@ -220,6 +220,10 @@ test_walkthrough_of_the_manual_works() {
 test_revoked_token_and_blocked_api_are_refused_also_without_the_portal() {
 	local first second
 	begin
+	eventually login
+	has_fault 900908 "$(token)" # the Security has no validateSubscription, but the portal has signed the token
+	store POST subscriptions '{"applicationId": "'"$app"'", "apiId": "'"$(store GET apis | jq -r '.list[0].id')"'"}' >/dev/null
+	status_is 201
 	first=$(token) second=$(token)
 	eventually has_fault none "$first"
 	has_fault none "$second"

@@ -192,6 +192,14 @@ const struct contract_key *jwk_set_api_key_signer(const struct jwk_set *set)
 	return NULL;
 }
 
+bool jwk_set_has_key(const struct jwk_set *set, const struct contract_key *key)
+{
+	for (size_t i = 0; i < set->n; i++)
+		if (signature_key_eq(set->at[i].key.verifies, key->verifies))
+			return true;
+	return false;
+}
+
 /* ---- where they are ---- */
 
 bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *ret,
@@ -281,6 +289,11 @@ bool jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t f
 bool jwks_has_keys(const struct jwks *k, size_t issuer)
 {
 	return k->issuers[issuer].set.n > 0;
+}
+
+bool jwks_are_from_portal(const struct jwks *k, size_t issuer)
+{
+	return jwk_set_api_key_signer(&k->issuers[issuer].set) != NULL;
 }
 
 bool jwks_may_be_old(const struct jwks *k, size_t issuer, const struct token_parts *p)

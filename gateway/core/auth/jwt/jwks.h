@@ -51,6 +51,9 @@ const struct contract_key *jwk_set_signer(const struct jwk_set *set, const struc
 /* Returns the key that the set marks as the signer of the portal's API keys, or NULL. */
 const struct contract_key *jwk_set_api_key_signer(const struct jwk_set *set);
 
+/* Returns whether the set contains the same public key. */
+bool jwk_set_has_key(const struct jwk_set *set, const struct contract_key *key);
+
 /* Where a URL leads: the place to connect to, and the path with the query. */
 bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *ret,
 	const char **ret_path, struct err *err) MUST_CHECK;
@@ -71,6 +74,10 @@ bool jwks_take(
 bool jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer);
 
 bool jwks_has_keys(const struct jwks *k, size_t issuer);
+
+/* Returns whether the portal has published the issuer's keys, which its mark on one of them shows.
+ */
+bool jwks_are_from_portal(const struct jwks *k, size_t issuer);
 
 /* Whether the set may have grown since it was fetched: the token names a key that is not in it, or
  * none. */

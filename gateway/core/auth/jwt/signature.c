@@ -160,6 +160,14 @@ unsigned int signature_key_algs(const struct signature_key *key)
 	return key->algs;
 }
 
+bool signature_key_eq(const struct signature_key *x, const struct signature_key *y)
+{
+	const bool are_equal = EVP_PKEY_eq(x->key, y->key) == 1;
+
+	ERR_clear_error(); /* keys of different types leave an error */
+	return are_equal;
+}
+
 /* ---- verifying ---- */
 
 static const char *hash_of(enum signature_alg alg)

@@ -53,6 +53,8 @@ struct signature_key *signature_key_pem(
 /* The algorithms that it may be used with; never 0. */
 unsigned int signature_key_algs(const struct signature_key *key);
 
+bool signature_key_eq(const struct signature_key *x, const struct signature_key *y);
+
 /* signature is decoded: DER for nobody, R and S side by side for ES. */
 bool signature_ok(struct signature_key *key, enum signature_alg alg, struct span bytes,
 	struct span signature);

@@ -57,6 +57,7 @@ struct token {
 	bool is_refresh_token;
 	bool has_id_type;	 /* the claim typ marks an ID token or a logout token */
 	bool resembles_id_token; /* a guess, which only chooses the advice in the log */
+	bool is_signed_by_portal;
 	bool has_anon_role; /* marks the key that Supabase gives to every browser */
 	bool has_exp;
 	bool has_nbf;

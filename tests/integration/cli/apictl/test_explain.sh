@@ -241,13 +241,15 @@ END
 	expect '' cell /status authorization
 	expect 'both; scoped; member' cell /users/export consumers
 	expect both cell /users/audit consumers
-	expect "not needed for $portal" cell /users/export subscription
+	expect "needed for $portal" cell /users/export subscription
 	expect "needed for $portal" cell /users/audit subscription
 	says "grants the scope admin to the API's publishers" cell /users/audit notes
 	k patch api pay -n audit --type=merge -p 'spec: {portal: {scopeGroups: {admin: ["*"]}}}'
 	says 'grants the scope admin to every subscriber' cell /users/audit notes
 	k patch api pay -n audit --type=merge -p 'spec: {portal: {scopeGroups: {admin: [hr, it]}}}'
 	says 'grants the scope admin to members of hr or it' cell /users/audit notes
+	k patch security portal -n audit --type=json -p '[{op: add, path: /spec/securityConfig/0/certificate, value: own}]'
+	expect "not needed for $portal" cell /users/export subscription
 	k patch security portal -n audit --type=json -p '[{op: add, path: /spec/securityConfig/0/validateSubscription, value: true}]'
 	expect "needed for $portal" cell /users/export subscription
 	k apply -n wso2-system -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: default-security-jwt},
