@@ -116,6 +116,19 @@ static struct check refs_check(const struct world *w, const struct compiled *c)
 	return check_ok(w->arena, COND_RESOLVED_REFS, REASON_RESOLVED, "%s", "");
 }
 
+/* Reports the first entry that admits nobody. The Security stays ready for its other entries. */
+static struct check issuers_check(struct arena *a, const struct security *s)
+{
+	vec_foreach (const struct security_entry *, e, &s->entries) {
+		const char *why = s->type == SECURITY_JWT ? security_entry_owner_error(a, e) : NULL;
+
+		if (why)
+			return check_failed(a, COND_ISSUERS_USABLE, REASON_OWNER_CLAIM_MISSING,
+				PATIENCE_NONE, "%s: %s", e->path, why);
+	}
+	return CHECK_NONE;
+}
+
 struct date {
 	const char *reason;
 	const char *verb;
@@ -250,6 +263,7 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	plan_check(p, findings_fatal(&f)
 			      ? check_blocked(p->arena, COND_RESOLVED_REFS, COND_ACCEPTED)
 			      : refs_check(w, &c));
+	plan_check(p, issuers_check(p->arena, &s));
 	plan_check(p, certificates_check(w, &c));
 	if (!findings_fatal(&f))
 		check_and_apply(p, &c);

@@ -1,7 +1,8 @@
 /* One Security: its Secrets → Secret `<security>-security` with the compiled policy.
  *
- * Conditions: Accepted, ResolvedRefs (make up Ready), CertificatesValid, KeyCompromised,
- * UnusedFields. While it is not Ready, gateways go on with the keys that they have (outdated.h).
+ * Conditions: Accepted, ResolvedRefs (make up Ready), CertificatesValid, IssuersUsable,
+ * KeyCompromised, UnusedFields. While it is not Ready, gateways go on with the keys that they have
+ * (outdated.h).
  */
 #ifndef SECURITY_SVC_SECURITY_H
 #define SECURITY_SVC_SECURITY_H

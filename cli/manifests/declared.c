@@ -33,10 +33,8 @@ static void security_add(struct arena *a, struct toolkit_security s, struct tool
 
 static bool security_uses_soap(const struct security *s)
 {
-	const struct security_entry *e = s->entries.n > 0 ? s->entries.at[0] : NULL;
-
-	return s->type == SECURITY_OAUTH && e && e->endpoint &&
-	       (!e->external || str_ends(e->endpoint, SECURITY_SOAP_PATH));
+	return s->type == SECURITY_OAUTH && s->entries.n > 0 &&
+	       security_entry_uses_soap(s->entries.at[0]);
 }
 
 const struct json *declared_security(const struct cluster *c, const char *ns, const char *name)

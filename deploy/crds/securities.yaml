@@ -262,7 +262,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: "Accepted, ResolvedRefs, CertificatesValid, KeyCompromised, UnusedFields, Ready, Reconciling, Stalled."
+                        description: "Accepted, ResolvedRefs, CertificatesValid, IssuersUsable, KeyCompromised, UnusedFields, Ready, Reconciling, Stalled."
                       status:
                         type: string
                         enum: ["True", "False", "Unknown"]

@@ -139,7 +139,27 @@ bool security_entry_uses_discovery(enum security_type type, const struct securit
 
 bool security_entry_has_default_audience(const struct security_entry *e)
 {
-	return str_empty(e->audience) && json_len(e->claims) == 0 && !e->validate_subscription;
+	json_foreach (claim, e->claims)
+		if (e->shared_key || claim_replaces_audience(json_key(claim)))
+			return false;
+	return str_empty(e->audience) && !e->validate_subscription;
+}
+
+const char *security_entry_owner_error(struct arena *a, const struct security_entry *e)
+{
+	const struct public_issuer *issuer = public_issuer_find(e->issuer);
+
+	if (!issuer)
+		return NULL;
+	json_foreach (claim, e->claims)
+		if (public_issuer_has_owner_claim(issuer, json_key(claim)))
+			return NULL;
+	return public_issuer_explain(a, issuer);
+}
+
+bool security_entry_uses_soap(const struct security_entry *e)
+{
+	return e->endpoint && (!e->external || str_ends(e->endpoint, SECURITY_SOAP_PATH));
 }
 
 const char *shared_key_name(struct arena *a, const struct shared_key_ref *ref)

@@ -75,9 +75,15 @@ void security_decode(
  * Its keys are found by OpenID discovery. */
 bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e);
 
-/* Returns whether a JWT entry has no field that selects its tokens. It then accepts only those that
- * name no audience, or SECURITY_GATEWAY_AUDIENCE. */
+/* Returns whether an entry of type JWT or Oauth has no field that selects the application. It then
+ * refuses tokens that name the audience of another service. */
 bool security_entry_has_default_audience(const struct security_entry *e);
+
+/* Returns why a JWT entry admits nobody if its issuer is public (see admission.h), or else NULL. */
+const char *security_entry_owner_error(struct arena *a, const struct security_entry *e);
+
+/* Returns whether the key manager of an Oauth entry is asked by SOAP, which reveals no audience. */
+bool security_entry_uses_soap(const struct security_entry *e);
 
 /* An absolute one, http or https. */
 bool security_is_url(const char *url);

@@ -128,7 +128,8 @@ static const struct condition_rule security[] = {
 
 	{ COND_UNUSED_FIELDS, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
 	  .failed_status = "True" },
-	/* No SHOW_WARNING here, because each API that accepts the key shows the warning itself. */
+	/* These two have no SHOW_WARNING, because each API that uses the Security warns itself. */
+	{ COND_ISSUERS_USABLE, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM },
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .failed_status = "True" },
 	{ COND_CERTIFICATES_VALID, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING },

@@ -17,6 +17,7 @@
 #define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
+#define COND_ISSUERS_USABLE "IssuersUsable"	      /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* fetched keys and shared keys */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
@@ -86,6 +87,7 @@
 #define REASON_UNSCHEDULABLE "Unschedulable"
 #define REASON_IMAGE_PULL_FAILED "ImagePullFailed"
 #define REASON_PRIVATE_KEY_IS_PUBLIC "PrivateKeyIsPublic"
+#define REASON_OWNER_CLAIM_MISSING "OwnerClaimMissing"
 #define REASON_GATEWAY_UNREACHABLE "GatewayUnreachable"
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SHARED_KEY_PENDING "SharedKeyPending"

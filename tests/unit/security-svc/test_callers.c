@@ -110,6 +110,22 @@ static void entries_with_other_claims_stay_apart(void **state)
 	assert_contains(policy, "\"scopePrefix\":\"api://x/\"");
 }
 
+static void a_public_issuer_without_an_owner_is_reported_and_the_security_stays_ready(void **state)
+{
+#define WITH_GITLAB(claims)                                                                                          \
+	"type: JWT, securityConfig: [{issuer: 'https://i.example'}, {issuer: 'https://gitlab.com', claims: {" claims \
+	"}}]"
+	const struct plan *p = reconciled(*state, WITH_GITLAB("ref: [main]"), NULL);
+
+	assert_string_equal(test_condition(p, COND_ISSUERS_USABLE), "False OwnerClaimMissing");
+	assert_contains(plan_condition_get(p, COND_ISSUERS_USABLE)->message,
+		"spec.securityConfig[1]: anybody can get tokens from https://gitlab.com");
+	assert_string_equal(test_condition(p, COND_READY), "True Ready");
+	assert_non_null(test_applied(p, KIND_SECRET, "s-security"));
+	p = reconciled(*state, WITH_GITLAB("ref: [main], project_id: [7]"), NULL);
+	assert_string_equal(test_condition(p, COND_ISSUERS_USABLE), "");
+}
+
 static void an_empty_list_of_consumers_accepts_no_other_key(void **state)
 {
 	assert_string_equal(policy_after(*state, "type: apiKey, consumers: []", NULL),
@@ -178,6 +194,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_mistake_names_its_field_and_the_remedy),
 		WITH_ARENA(entries_with_other_claims_stay_apart),
+		WITH_ARENA(
+			a_public_issuer_without_an_owner_is_reported_and_the_security_stays_ready),
 		WITH_ARENA(an_empty_list_of_consumers_accepts_no_other_key),
 		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
 		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),
