@@ -96,11 +96,13 @@ static bool issuer_is_kept(const struct edit *e)
 static bool audience_is_kept(const struct edit *e)
 {
 	const char *was = e->was->audience, *now = e->now->audience;
+	const enum security_type type = e->old.security.type;
+	const bool has_default_rule = type == SECURITY_JWT ||
+				      (type == SECURITY_OAUTH && !security_entry_uses_soap(e->now));
 
 	if (now)
 		return str_eq(now, SECURITY_ANY_AUDIENCE) || str_eq(now, was);
-	return e->old.security.type != SECURITY_JWT ||
-	       !security_entry_has_default_audience(e->now) ||
+	return !has_default_rule || !security_entry_has_default_audience(e->now) ||
 	       security_entry_has_default_audience(e->was) ||
 	       str_eq(was, SECURITY_GATEWAY_AUDIENCE);
 }
@@ -155,8 +157,13 @@ static struct vec accepted_values(const struct edit *e, const char *claim)
 
 static bool claims_are_kept(const struct edit *e)
 {
-	const struct vec roles = accepted_values(e, "role");
+	const struct vec roles = accepted_values(e, "role"), types = accepted_values(e, "typ");
 
+	if (security_entry_owner_error(e->a, e->now) && !security_entry_owner_error(e->a, e->was))
+		return false;
+	/* ID tokens are accepted only while their type is listed. */
+	if (vec_has_str(&types, "ID") && !json_get(e->now->claims, "typ"))
+		return false;
 	json_foreach (claim, e->now->claims) {
 		const struct vec values = accepted_values(e, json_key(claim));
 

@@ -173,6 +173,7 @@ spec:
   securityConfig:
     - {issuer: "https://one.example", audience: shop, claims: {azp: [web, app]}}
     - {issuer: "https://two.example", audience: "*", proxyVerifiesBinding: true}
+    - {issuer: "https://gitlab.com", audience: ci, claims: {project_id: [7], typ: [ID]}}
 END
 	edits_have_codes <<'END'
 s/read, pay/read/|CallerLockedOut
@@ -185,6 +186,9 @@ s/audience: shop/audience: "*"/|
 s/audience: shop, //|
 s/audience: "\*", //|CallerLockedOut
 s,audience: "\*",claims: {iss: ["https://two.example"]},|
+s/audience: ci, //|CallerLockedOut
+s/project_id: \[7\], //|CallerLockedOut
+s/, typ: \[ID\]//|CallerLockedOut
 s/web, app/web/|CallerLockedOut
 s/web, app/&, cli/|
 s/azp:/verified: [true], &/|CallerLockedOut
