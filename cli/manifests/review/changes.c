@@ -2,14 +2,16 @@
 
 #include "cli/manifests/review/calls.h"
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/tokens.h"
 #include "cli/manifests/review/trusted_headers.h"
 
 void changes_of_installation(struct review *r UNUSED)
 {
 }
 
-void changes_of_security(struct review *r UNUSED, const struct security *s UNUSED)
+void changes_of_security(struct review *r, const struct security *s)
 {
+	tokens_review_security(r, s);
 }
 
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
