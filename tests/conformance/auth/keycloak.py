@@ -14,6 +14,7 @@ import urllib.request
 import pytest
 
 from support.compiled import compile_documents, curl, document
+from support.providers import provider_securities
 from support.world import HERE, free_port, wait
 
 TREE = HERE.parent.parent
@@ -192,6 +193,26 @@ def keycloaks_refresh_and_offline_tokens_are_refused(world, _):
         tokens = keycloak.tokens(grant_type="password", username="alice", password="wonder", scope=scope)
         assert json.loads(base64.urlsafe_b64decode(tokens["refresh_token"].split(".")[1] + "=="))["typ"] == typ
         assert [asks(gateway, tokens[kind]) for kind in ("access_token", "refresh_token")] == [GOOD, BAD], scope
+    return gateway
+
+
+@pytest.mark.story
+def the_manuals_security_for_keycloak_admits_only_access_tokens_for_the_api(world, _):
+    keycloak = running(world)
+    keycloak.admin("POST", "/pets/clients", {"clientId": "wiki", "publicClient": True, "directAccessGrantsEnabled": True})
+    row = provider_securities()["Keycloak"]
+    assert row.pop("type") == "JWT"
+    entry = row | {"issuer": row["issuer"].replace("https://HOST", keycloak.url).replace("REALM", "pets")}
+    # The realm's mapper adds pets-gateway, and ID tokens name pets-app.
+    entries = [entry | {"audience": row["audience"].replace("API", name)} for name in ("pets-gateway", "pets-app")]
+    gateway = world.gateway(compile_documents(
+        world, {"pets.yaml": document("Pets", "/pets", "paths: {/pet: {get: {}}}")},
+        securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": entries}])).start()
+    alice = {"grant_type": "password", "username": "alice", "password": "wonder", "scope": "openid"}
+    own = keycloak.tokens(**alice)
+    other = keycloak.ask(keycloak.realm + "/protocol/openid-connect/token", client_id="wiki", **alice)
+    assert [asks(gateway, token) for token in (own["access_token"], other["access_token"], own["id_token"])] == [GOOD, BAD, BAD]
+    assert sorted(line.get("reason", "") for line in gateway.logged("/pets/pet", 3)) == ["", "ID token", "audience"]
     return gateway
 
 
