@@ -10,18 +10,12 @@
 
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/contract/field.h"
-#include "lib/base/map.h"
+#include "gateway/core/contract/required_claim.h"
 
 struct str;
 
 enum {
 	CLAIM_RULES_MAX = 32, /* of an issuer, or of a route and a rule together */
-};
-
-struct claim_rule {
-	const char *name; /* see claim_find */
-	struct contract_words values;
-	struct map set; /* the values as a set, filled by the loader */
 };
 
 /* The rule's JSON form, {"claim": …, "values": […]}. Loading it in a contract adds the name to

@@ -1,7 +1,7 @@
 #include "gateway/core/auth/jwt/token.h"
 
-#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwt/signature.h"
+#include "gateway/core/contract/required_claim.h"
 #include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
