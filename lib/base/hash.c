@@ -48,50 +48,44 @@ char *base64_encode(struct arena *a, const void *bytes, size_t n)
 }
 
 /* clang-format off */
-/* One more than the value of a digit in either alphabet; 0: it is none. */
-static const unsigned char digits_of[256] = {
-	['A'] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13,
-		14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26,
-	['a'] = 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39,
-		40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52,
-	['0'] = 53, 54, 55, 56, 57, 58, 59, 60, 61, 62,
-	['+'] = 63, ['-'] = 63, ['/'] = 64, ['_'] = 64,
-};
+#define LETTERS_AND_DIGITS \
+	['A'] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, \
+		14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, \
+	['a'] = 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, \
+		40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, \
+	['0'] = 53, 54, 55, 56, 57, 58, 59, 60, 61, 62
 /* clang-format on */
 
-enum {
-	NO_DIGIT = 64
-};
+/* An alphabet maps each digit to one more than its value, and any other character to 0. */
+static const unsigned char standard_alphabet[256] = { LETTERS_AND_DIGITS, ['+'] = 63, ['/'] = 64 };
+static const unsigned char url_alphabet[256] = { LETTERS_AND_DIGITS, ['-'] = 63, ['_'] = 64 };
 
-/* 62 and 63 differ between the two alphabets. */
-static unsigned int digit(char c, const char last[2])
+/* Has all bits set, so that it survives a bitwise or with digits. */
+static constexpr unsigned int NO_DIGIT = ~0U;
+
+static unsigned int digit(char c, const unsigned char *alphabet)
 {
-	unsigned int d = digits_of[(unsigned char)c] - 1U;
-
-	return d < 62 || (d < 64 && c == last[d - 62]) ? d : NO_DIGIT;
+	return alphabet[(unsigned char)c] - 1U;
 }
 
-/* Four digits are three bytes. *ret_n: how many digits were, up to the first place where something
- * else stands. */
-static size_t decode_fours(const char *text, size_t n, const char last[2], char *out, size_t *ret_n)
+/* Decodes groups of four digits into three bytes each, up to the first group that contains another
+ * character. Returns the number of digits that it has read. */
+static size_t decode_fours(const char *text, size_t n, const unsigned char *alphabet, char *out)
 {
-	size_t len = 0;
 	size_t i = 0;
 
 	for (; n - i >= 4; i += 4) {
-		unsigned int a = digit(text[i], last);
-		unsigned int b = digit(text[i + 1], last);
-		unsigned int c = digit(text[i + 2], last);
-		unsigned int d = digit(text[i + 3], last);
+		const unsigned int bits =
+			digit(text[i], alphabet) << 18 | digit(text[i + 1], alphabet) << 12 |
+			digit(text[i + 2], alphabet) << 6 | digit(text[i + 3], alphabet);
 
-		if ((a | b | c | d) & NO_DIGIT)
+		if (bits >> 24)
 			break;
-		out[len++] = (char)(a << 2 | b >> 4);
-		out[len++] = (char)(b << 4 | c >> 2);
-		out[len++] = (char)(c << 6 | d);
+		*out++ = (char)(bits >> 16);
+		*out++ = (char)(bits >> 8);
+		*out++ = (char)bits;
 	}
-	*ret_n = i;
-	return len;
+	return i;
 }
 
 static bool is_space(char c)
@@ -99,17 +93,17 @@ static bool is_space(char c)
 	return c == ' ' || c == '\n' || c == '\r' || c == '\t';
 }
 
-static char *decode(
-	struct arena *a, const char *text, size_t n, const char last[2], bool spaces, size_t *ret_n)
+static char *decode(struct arena *a, const char *text, size_t n, const unsigned char *alphabet,
+	bool spaces, size_t *ret_n)
 {
 	char *out = arena_alloc(a, n / 4 * 3 + 4);
 	unsigned int bits = 0;
-	size_t digits;
-	size_t len = decode_fours(text, n, last, out, &digits);
+	size_t digits = decode_fours(text, n, alphabet, out);
+	size_t len = digits / 4 * 3;
 	size_t pad = 0;
 
 	for (size_t i = digits; i < n; i++) {
-		unsigned int d = digit(text[i], last);
+		unsigned int d = digit(text[i], alphabet);
 
 		if (spaces && is_space(text[i]))
 			continue;
@@ -136,12 +130,12 @@ static char *decode(
 
 char *base64_decode(struct arena *a, const char *text, size_t n, size_t *ret_n)
 {
-	return decode(a, text, n, "+/", true, ret_n);
+	return decode(a, text, n, standard_alphabet, true, ret_n);
 }
 
 char *base64url_decode(struct arena *a, const char *text, size_t n, size_t *ret_n)
 {
-	return decode(a, text, n, "-_", false, ret_n);
+	return decode(a, text, n, url_alphabet, false, ret_n);
 }
 
 char *base64url_encode(struct arena *a, const void *bytes, size_t n)
