@@ -16,7 +16,8 @@ const struct json *json_get(const struct json *object, const char *key)
 	if (!cJSON_IsObject(raw_const(object)))
 		return NULL;
 	for (const cJSON *m = raw_const(object)->child; m; m = m->next)
-		if (m->string && strcmp(m->string, key) == 0)
+		/* Most keys differ in their first byte, which saves the call. */
+		if (m->string && *m->string == *key && strcmp(m->string, key) == 0)
 			return (const struct json *)m;
 	return NULL;
 }

@@ -8,6 +8,11 @@
 #include "lib/json/json.h"
 #include "lib/json/node.h"
 
+enum {
+	MAX_UNSORTED =
+		24, /* with more members, sorting finds duplicate keys faster than searching */
+};
+
 static void where(const char *text, const char *at, size_t *ret_line, size_t *ret_column)
 {
 	*ret_line = 1;
@@ -22,24 +27,44 @@ static void where(const char *text, const char *at, size_t *ret_line, size_t *re
 	}
 }
 
+/* Returns a key that the object has twice, or NULL. */
+static const char *duplicate_key_find(struct arena *a, const cJSON *object)
+{
+	const cJSON **members;
+	size_t n;
+
+	if (cJSON_GetArraySize(object) <= MAX_UNSORTED) {
+		json_foreach (m, (const struct json *)object)
+			if (json_get((const struct json *)object, json_key(m)) != m)
+				return json_key(m);
+		return NULL;
+	}
+	members = json_sorted(a, object, &n);
+	for (size_t i = 1; i < n; i++)
+		if (str_eq(members[i - 1]->string, members[i]->string))
+			return members[i]->string;
+	return NULL;
+}
+
+static bool keys_check(struct arena *a, const cJSON *object, struct err *err)
+{
+	const char *duplicate;
+
+	/* Writing repairs such a key, which can make it equal to another. */
+	for (const cJSON *m = object->child; m; m = m->next)
+		if (!utf8_ok(m->string, strlen(m->string)))
+			return err_set(err, ERR_INVALID, "key \"%s\" is not UTF-8",
+				utf8_repair(a, m->string));
+	duplicate = duplicate_key_find(a, object);
+	return !duplicate || err_set(err, ERR_INVALID, "duplicate key \"%s\"", duplicate);
+}
+
 static bool check(struct arena *a, const cJSON *v, int depth, struct err *err)
 {
 	if (depth > JSON_MAX_DEPTH)
 		return err_set(err, ERR_LIMIT, "nested deeper than %d levels", JSON_MAX_DEPTH);
-	if (cJSON_IsObject(v)) {
-		size_t n;
-		const cJSON **members = json_sorted(a, v, &n);
-
-		/* Writing repairs such a key, which can make it equal to another. */
-		for (size_t i = 0; i < n; i++)
-			if (!utf8_ok(members[i]->string, strlen(members[i]->string)))
-				return err_set(err, ERR_INVALID, "key \"%s\" is not UTF-8",
-					utf8_repair(a, members[i]->string));
-		for (size_t i = 1; i < n; i++)
-			if (str_eq(members[i - 1]->string, members[i]->string))
-				return err_set(err, ERR_INVALID, "duplicate key \"%s\"",
-					members[i]->string);
-	}
+	if (cJSON_IsObject(v) && !keys_check(a, v, err))
+		return false;
 	if (cJSON_IsNumber(v) && !isfinite(v->valuedouble))
 		return err_set(err, ERR_INVALID, "number out of range");
 	for (const cJSON *m = v->child; m; m = m->next)
@@ -94,6 +119,14 @@ static const char *escape(const char *at, const char *end)
 	return at + 6;
 }
 
+/* Returns the first quote, backslash or control character, or else `end`. */
+static const char *plain_text_skip(const char *at, const char *end)
+{
+	while (at < end && (unsigned char)*at >= ' ' && *at != '"' && *at != '\\')
+		at++;
+	return at;
+}
+
 /* Where cJSON is not strict: what it takes for white space, for an escape, and for a number, such
  * as "01" and "1.", another reader may see otherwise. NULL, or what is wrong. */
 static const char *laxness(const char *text, size_t n)
@@ -115,7 +148,7 @@ static const char *laxness(const char *text, size_t n)
 			if (!at)
 				return "a malformed number";
 		} else {
-			at++;
+			at = in_text ? plain_text_skip(at + 1, end) : at + 1;
 		}
 	}
 	return NULL;

@@ -46,6 +46,24 @@ static void duplicate_keys_are_refused(void **state UNUSED)
 	refused("{\"k\":1,\"k\xf1\":2}", "key \"k\" is not UTF-8");
 }
 
+static void a_duplicate_key_is_found_in_an_object_of_any_size(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *members = "\"\":0";
+	struct err err;
+
+	for (int n = 1; n <= 40; n++) {
+		const char *valid;
+
+		members = arena_printf(a, "%s,\"k%d\":0", members, n);
+		valid = arena_printf(a, "{%s}", members);
+		assert_non_null(json_parse(a, valid, strlen(valid), &err));
+		refused(arena_printf(a, "{%s,\"\":1}", members), "duplicate key \"\"");
+		refused(arena_printf(a, "{%s,\"\\u006b%d\":1}", members, n),
+			arena_printf(a, "duplicate key \"k%d\"", n));
+	}
+}
+
 static void numbers_that_others_read_otherwise_are_refused(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -206,6 +224,7 @@ int main(void)
 		cmocka_unit_test(trailing_text_is_refused),
 		cmocka_unit_test(an_error_names_line_and_column),
 		cmocka_unit_test(duplicate_keys_are_refused),
+		cmocka_unit_test(a_duplicate_key_is_found_in_an_object_of_any_size),
 		cmocka_unit_test(control_characters_are_refused),
 		cmocka_unit_test(numbers_that_others_read_otherwise_are_refused),
 		cmocka_unit_test(deep_nesting_is_refused),
