@@ -271,6 +271,7 @@ bool signature_ok(
 		return false;
 	ok = alg == ALG_EDDSA ? verify_text(key->key, bytes, signature)
 			      : verify_hash(key, alg, bytes, signature);
-	ERR_clear_error();
+	if (!ok)
+		ERR_clear_error();
 	return ok;
 }
