@@ -40,10 +40,8 @@ bool syntax_explain(const yaml_parser_t *parser, struct span text, struct err *e
 		 line_begins_with_tab(text, at.line))
 		err_set(err, ERR_INVALID,
 			"not YAML: the line begins with a tab; indent with spaces");
-	else if (strstr(problem, "Unicode character escape"))
-		err_set(err, ERR_INVALID,
-			"not YAML: %s; a pair such as \\ud83d\\udea7 works only if the whole file is valid JSON, so correct the JSON or write the character itself",
-			problem);
+	else if (strstr(problem, SYNTAX_BAD_ESCAPE))
+		err_set(err, ERR_INVALID, "not YAML: %s; write the character itself", problem);
 	else if (span_starts_nocase(text, "```"))
 		err_set(err, ERR_INVALID, "not YAML: a Markdown fence; remove the lines with ```");
 	else if (memmem(text.at, text.n, ":\xc2\xa0", 3))

@@ -455,14 +455,19 @@ static bool stream_parse(struct arena *a, struct span text, struct yaml_lines *l
 	const struct span body = span_from(
 		text, span_starts_nocase(text, BYTE_ORDER_MARK) ? strlen(BYTE_ORDER_MARK) : 0);
 	const bool is_json = looks_like_json(body.at, body.n);
-	struct err ignored;
+	struct err json_err;
 
 	if (lines && is_json && json_has_too_many_values(body.at, body.n))
 		return err_set(err, ERR_LIMIT, TOO_MANY_VALUES);
 	if (stream_parse_yaml(a, text, lines, ret, err))
 		return true;
-	struct json *v = is_json ? json_parse(a, body.at, body.n, &ignored) : NULL;
+	struct json *v = is_json ? json_parse(a, body.at, body.n, &json_err) : NULL;
 
+	/* The escape is valid in JSON, so the mistake is elsewhere. */
+	if (!v && is_json && strstr(err->msg, SYNTAX_BAD_ESCAPE))
+		return err_set(err, json_err.code,
+			"%s; with escapes such as \\ud83d\\udea7, the whole text must be one JSON value",
+			json_err.msg);
 	if (!v)
 		return false;
 	if (lines)

@@ -126,6 +126,7 @@ static void all_documents_come_as_a_list(void **state)
 	assert_string_equal(
 		json_text(a, yaml_parse_all(a, text, strlen(text), &err)), "[{\"a\":\"🚧\"}]");
 	is_refused("a: \"\\ud83d\\udea7\"", "write the character itself");
+	is_refused("{\"a\": \"\\ud83d\\udea7\",\n\"b\" 1}", "not JSON: line 2");
 }
 
 static void syntax_errors_name_line_and_column(void **state)
