@@ -93,6 +93,14 @@ static void credentials_advise(const struct comparison *c, const struct guard *l
 			guard_advise(c, guard_at(i));
 }
 
+/* A fixed response needs no guards, unless a rule for "*" gives it, as during maintenance. */
+static bool operation_stays_closed(const struct model_operation *op)
+{
+	const struct model_rule *rule = guard_find_rule(op, "respond", NULL);
+
+	return op->contract.fixed_response && !(rule && rule->is_for_all);
+}
+
 struct vec lost_guards_find(struct arena *a, const struct toolkit_inputs *served,
 	const struct toolkit_inputs *promoted, const struct json *source_rules)
 {
@@ -106,7 +114,7 @@ struct vec lost_guards_find(struct arena *a, const struct toolkit_inputs *served
 			map_get(&tested.by_key, o->key), o->op, json_object(scratch) };
 
 		/* Routes are the target's own, and no part of the release. */
-		if (!c.tested || o->op->route || operation_is_closed(o->op))
+		if (!c.tested || o->op->route || operation_stays_closed(o->op))
 			continue;
 		const struct guard_pair pair = { c.tested->model, o->model, c.tested->op, o->op,
 			&promoted->settings };

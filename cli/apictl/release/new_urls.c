@@ -93,7 +93,7 @@ struct vec new_urls_find(struct arena *a, const struct json *api,
 	vec_foreach (const struct routed_operation *, o, &after.operations) {
 		const struct routed_operation *same = map_get(&before.by_key, o->key);
 
-		if (!same || same->op->is_hidden || operation_is_closed(o->op))
+		if (!same || same->op->is_hidden || o->op->is_hidden)
 			continue;
 		endpoints_compare(&s, o->name, same->op->production, o->op->production);
 		endpoints_compare(&s, o->name, same->op->sandbox, o->op->sandbox);

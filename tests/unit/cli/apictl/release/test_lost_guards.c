@@ -124,6 +124,8 @@ static void only_a_rule_that_the_source_lacks_is_deliberate(void **state UNUSED)
 		{ ALL("scopes: [read]") ", " REFUNDS("scopes: []"), false },
 		{ REFUNDS("open: true"), false },
 		{ REFUNDS("hidden: true"), false },
+		{ REFUNDS("respond: {status: 403}"), false },
+		{ ALL("respond: {status: 503}"), true },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
