@@ -1,4 +1,4 @@
-"""Measures api-svc's reaction to an edit, and the commands that work on a cluster, at a usual size and at ten times that.
+"""Measures the services' reaction to an edit, and the commands that work on a cluster, at a usual size and at ten times that.
 
 Started by `bench/control-plane/alone.sh growth [DIMENSION...]`. No image is built, and no pod runs.
 """
@@ -8,6 +8,7 @@ import os
 import re
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "control-plane"))
@@ -21,6 +22,7 @@ SIZES: dict[Dimension, int] = {
     inputs.routes: 12,
     inputs.policies: 5,
     inputs.consumers: 500,
+    inputs.plans: 40,
     inputs.apis: 20,
     inputs.namespaces: 20,
 }
@@ -66,8 +68,11 @@ class Bench:
         self.plane = Plane()
         self.plane.skip_builds_and_pods()
         self.apis = self.plane.watch("API")
-        self.service = Path(f"/proc/{self.plane.pids['api-svc'][0]}")
-        self.apictl = str((self.service / "exe").readlink().with_name("apictl"))
+        self.limits = self.plane.watch("RateLimiting")
+        self.apictl = str((self.process_of("api-svc") / "exe").readlink().with_name("apictl"))
+
+    def process_of(self, service: str) -> Path:
+        return Path(f"/proc/{self.plane.pids[service][0]}")
 
     def objects_create(self, objects: list[Json]) -> None:
         for ns in {o["metadata"].get("namespace") for o in objects} - {None}:
@@ -78,27 +83,36 @@ class Bench:
             if o["kind"] == "API":
                 self.apis.wait(f"{o['metadata']['namespace']}/{o['metadata']['name']}", "ready 1", 600)
 
-    def rest_await(self) -> float:
-        """Returns api-svc's CPU time once it has done almost nothing for a second."""
+    def rest_await(self, service: str) -> float:
+        """Returns the service's CPU time once it has done almost nothing for a second."""
         before = -1.0
-        while (now := self.plane.cpu_s("api-svc")) - before > 0.001:
+        while (now := self.plane.cpu_s(service)) - before > 0.001:
             before = now
             time.sleep(1)
         return now
 
-    def edit_cost(self, ns: str) -> Cost:
-        before = self.rest_await()
-        (self.service / "clear_refs").write_text("5")  # resets the peak
+    def api_edit(self, ns: str, i: int) -> None:
+        self.apis.wait(f"{ns}/shop", self.plane.edit("API", ns, "shop", {"timeoutSeconds": 10 + i}), 600)
+
+    def plan_edit(self, ns: str, i: int) -> None:
+        fact = self.plane.edit("RateLimiting", ns, "partner-7", {"requestCount": {"limit": 200 + i}})
+        self.limits.wait(f"{ns}/partner-7", fact, 600)
+
+    def edit_cost(self, service: str, edit: Callable[[str, int], None], ns: str) -> Cost:
+        before, process = self.rest_await(service), self.process_of(service)
+        (process / "clear_refs").write_text("5")  # resets the peak
         for i in range(EDITS):
-            self.apis.wait(f"{ns}/shop", self.plane.edit("API", ns, "shop", {"timeoutSeconds": 10 + i}), 600)
-        cpu_ms = 1000 * (self.rest_await() - before) / EDITS
-        return Cost(cpu_ms, int(re.findall(r"VmHWM:\s*(\d+)", (self.service / "status").read_text())[0]) / 1000)
+            edit(ns, i)
+        cpu_ms = 1000 * (self.rest_await(service) - before) / EDITS
+        return Cost(cpu_ms, int(re.findall(r"VmHWM:\s*(\d+)", (process / "status").read_text())[0]) / 1000)
 
     def size_measure(self, dimension: Dimension, size: int) -> dict[str, Cost]:
         folder, prefix = dimension(size, False), f"{dimension.__name__}-{size}"
         objects = objects_of(folder, prefix)
         self.objects_create(objects)
-        costs = {"api-svc, for an edit": self.edit_cost(f"{prefix}-shop")}
+        costs = {"api-svc, for an edit": self.edit_cost("api-svc", self.api_edit, f"{prefix}-shop")}
+        if dimension is inputs.plans:
+            costs["ratelimit-svc, for an edit"] = self.edit_cost("ratelimit-svc", self.plan_edit, f"{prefix}-shop")
         (TMP / inputs.DOCUMENT).write_text(json.dumps(folder.documents.get(inputs.DOCUMENT)))
         for title, arguments in (COMMANDS | (COMMANDS_FOR_DOCUMENTS if folder.documents else {})).items():
             command = [self.apictl, *arguments.split(), *([] if "-A" in arguments else [f"--namespace={prefix}-shop"])]

@@ -118,6 +118,12 @@ def operations_beside_a_route(n: int, is_edited: bool) -> Folder:
     return shop(n, is_edited, routes=[{"path": "/*", "open": True, "undocumented": True}])
 
 
+def table_rows(n: int, _: bool) -> Folder:
+    """The operations have no schemas, so that printing them is a large part of `explain`."""
+    paths: dict[str, object] = {f"/r{i}": {"get": {}, "put": {}, "post": {}, "delete": {}} for i in range(n // 4)}
+    return Folder([documented_api(), *login()], {DOCUMENT: document(0, False) | {"paths": paths}})
+
+
 def tools(n: int, is_edited: bool) -> Folder:
     return shop(n, is_edited, mcp={"enabled": True})
 
@@ -150,6 +156,24 @@ def rules(n: int, is_edited: bool) -> Folder:
     return shop(400, is_edited, operations=[{"match": f"list{i}", "scopes": [f"read{i}"]} for i in range(n)])
 
 
+def rules_for_tags(n: int, is_edited: bool) -> Folder:
+    """Each tag has 20 operations."""
+    folder = shop(20 * n, is_edited, operations=[{"match": f"tag:t{i}", "scopes": [f"read{i}"]} for i in range(n)])
+    for i, item in enumerate(folder.documents[DOCUMENT]["paths"].values()):
+        for method in item.keys() - {"parameters"}:
+            item[method]["tags"] = [f"t{i % n}"]
+    return folder
+
+
+def routes_with_a_backend_path(n: int, is_edited: bool) -> Folder:
+    """The document has 40 operations for each route."""
+    return shop(40 * n, is_edited, routes=[{"path": f"/app{i}/*", "backendPath": f"/v1/app{i}/*"} for i in range(n)])
+
+
+def source_ranges(n: int, is_edited: bool) -> Folder:
+    return shop(500, is_edited, sourceRanges={"allow": [f"10.{i // 250}.{i % 250}.0/24" for i in range(n)]})
+
+
 def routes(n: int, is_edited: bool) -> Folder:
     listed = [{"path": f"/r{i}/*", "scopes": [f"read{i}"], "timeoutSeconds": 5 + is_edited} for i in range(n)]
     return Folder([api(security=["login"], routes=listed), *login()])
@@ -169,6 +193,17 @@ def policies(n: int, is_edited: bool) -> Folder:
 
 def consumers(n: int, is_edited: bool) -> Folder:
     return Folder([api(security=["keys"], routes=[{"path": "/*"}]), keys(n - is_edited)])
+
+
+def plans(n: int, is_edited: bool) -> Folder:
+    """Each plan has a consumer, and all plans claim the alias "partner"."""
+    security = keys(n)
+    folder = Folder([api(security=["keys"], routes=[{"path": "/*"}]), security])
+    for i, consumer in enumerate(security["spec"]["consumers"]):
+        consumer["plan"] = f"partner-{i}"
+        spec = {"type": "subscription", "requestCount": {"limit": 100 + is_edited}, "timeUnit": "day"}
+        folder.objects.append(manifest("RateLimiting", consumer["plan"], spec))
+    return folder
 
 
 def apis_that_share_5000_consumers(n: int, is_edited: bool) -> Folder:
@@ -207,6 +242,7 @@ def json_lines(values: list[Json], separator: str = "\n") -> str:
 Dimension = Callable[[int, bool], Folder]
 USUAL_SIZES: dict[Dimension, int] = {
     operations: 480,
+    table_rows: 960,
     parameters_to_correct: 100,
     operations_beside_a_route: 480,
     tools: 48,
@@ -214,10 +250,14 @@ USUAL_SIZES: dict[Dimension, int] = {
     versions_of_a_media_type: 2,
     overlay_actions: 100,
     rules: 10,
+    rules_for_tags: 24,
     routes: 12,
+    routes_with_a_backend_path: 12,
+    source_ranges: 100,
     removed_header_prefixes: 3,
     policies: 5,
     consumers: 500,
+    plans: 40,
     apis_that_share_5000_consumers: 4,
     apis: 50,
     members: 10,
