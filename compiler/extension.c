@@ -7,7 +7,7 @@
 #include "compiler/diff/traffic.h"
 #include "compiler/document/stub.h"
 #include "compiler/explain/lines.h"
-#include "compiler/guard/sources.h"
+#include "compiler/guard/table.h"
 #include "compiler/levels.h"
 #include "compiler/lint/obstacle.h"
 #include "compiler/openapi/cors.h"
@@ -38,7 +38,6 @@ enum {
 	OPERATION = 1 << EXTENSION_AT_OPERATION,
 	POLICY = SETTING_IN_POLICY,
 	OBJECTS = SETTING_NAMES_OBJECTS,
-	GUARDS = SETTING_HAS_GUARDS,
 	IF_HIDDEN = SETTING_APPLIES_IF_HIDDEN,
 	CREDENTIALS = SETTING_NEEDS_CREDENTIALS,
 	TRAFFIC = SETTING_OF_TRAFFIC,
@@ -89,7 +88,6 @@ static void scopes_read(const struct setting *f)
 }
 
 #define FLAG(member) .flag = offsetof(struct contract_api, member)
-#define RESTRICTS .restricts = guards_are_in_value
 #define TRAFFIC_FLAG(member) .traffic_flag = offsetof(struct contract_traffic, member)
 
 /* The reasons for missing levels that several rows share. */
@@ -115,13 +113,10 @@ static const struct setting_row extensions[] = {
 	  .describe = describe_elsewhere,
 	  .not_in_rule = "it names the whole API", .not_in_policy = BY_AUTHOR },
 	{ "x-apim-security", ROOT | OPERATION | POLICY | OBJECTS | CREDENTIALS | SETTING_OPENS, DIFF_COMPARES, .field = "security", .read = access_read_securities,
-	  .is_root_extension = true, .describe = describe_elsewhere,
-	  .restricts = guards_are_in_security },
-	{ "x-apim-scopes", OPERATION | GUARDS | CREDENTIALS | SETTING_JOINS_ROUTE, DIFF_COMPARES, .field = "scopes", .read = access_read_scopes,
-	  .describe = describe_elsewhere, ONLY_IN_RULES,
-	  RESTRICTS, .check_replacement = guards_check_scopes, .find_declared_guards = guards_find_declared_scopes },
-	{ "x-apim-claims", OPERATION | GUARDS | CREDENTIALS | SETTING_JOINS_ROUTE, DIFF_COMPARES, .field = "claims", .read = claims_read_setting, ONLY_IN_RULES,
-	  RESTRICTS, .check_replacement = guards_check_claims },
+	  .is_root_extension = true, .describe = describe_elsewhere },
+	{ "x-apim-scopes", OPERATION | CREDENTIALS | SETTING_JOINS_ROUTE, DIFF_COMPARES, .field = "scopes", .read = access_read_scopes,
+	  .describe = describe_elsewhere, ONLY_IN_RULES },
+	{ "x-apim-claims", OPERATION | CREDENTIALS | SETTING_JOINS_ROUTE, DIFF_COMPARES, .field = "claims", .read = claims_read_setting, ONLY_IN_RULES },
 	{ "x-apim-backends", ROOT | OPERATION | IF_HIDDEN, DIFF_COMPARES, .field = "backends", .read = backends_read,
 	  .is_root_extension = true, .describe = describe_elsewhere, .compare_operations = diff_backends,
 	  .find_obstacle = obstacle_of_backend_setting,
@@ -137,23 +132,19 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .field = "authorization", .read = authorization_read_setting,
 	  .remainder = authorization_remainder,
 	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization,
-	  .not_in_rule = "the service receives the operation's name, and can base its decision on it",
-	  RESTRICTS },
-	{ "x-apim-source-ranges", ROOT | OPERATION | POLICY | GUARDS | TRAFFIC, DIFF_COMPARES, .field = "sourceRanges", .read = traffic_read_source_ranges,
+	  .not_in_rule = "the service receives the operation's name, and can base its decision on it" },
+	{ "x-apim-source-ranges", ROOT | OPERATION | POLICY | TRAFFIC, DIFF_COMPARES, .field = "sourceRanges", .read = traffic_read_source_ranges,
 	  .is_root_extension = true, .merge_policies = precedence_merge_at_root,
 	  .describe = describe_both_levels, .compare = diff_source_ranges, .compare_operations = diff_operation_ranges,
-	  .find_obstacle = obstacle_of_ranges,
-	  .restricts = guards_are_in_ranges, .check_replacement = guards_check_ranges },
+	  .find_obstacle = obstacle_of_ranges },
 	{ "x-apim-respond", OPERATION | SETTING_CLOSES | TRAFFIC, DIFF_COMPARES, .field = "respond", .read = respond_read,
-	  .compare_operations = diff_fixed_response, ONLY_IN_RULES,
-	  RESTRICTS },
+	  .compare_operations = diff_fixed_response, ONLY_IN_RULES },
 	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .field = "cost", .read = rate_limits_read_cost,
 	  .remainder = merge_keep_nothing,
 	  .not_in_rule = "the costs of all operations add up to one bill" },
-	{ "x-apim-headers", ROOT | OPERATION | POLICY | GUARDS | TRAFFIC, DIFF_WARNS, .field = "headers", .read = headers_read, .merge = MERGE_BY_NAME,
+	{ "x-apim-headers", ROOT | OPERATION | POLICY | TRAFFIC, DIFF_WARNS, .field = "headers", .read = headers_read, .merge = MERGE_BY_NAME,
 	  .remainder = headers_remainder, .as_field = headers_as_field, .merge_policies = precedence_merge_headers,
-	  .is_root_extension = true, .share = headers_share, .describe = describe_headers, .find_obstacle = obstacle_of_headers,
-	  .restricts = guards_are_in_headers, .check_replacement = guards_check_headers },
+	  .is_root_extension = true, .share = headers_share, .describe = describe_headers, .find_obstacle = obstacle_of_headers },
 	{ "x-apim-compression", ROOT | OPERATION | POLICY | TRAFFIC, DIFF_COMPARES, .field = "compression", TRAFFIC_FLAG(compresses),
 	  .is_root_extension = true, .compare_operations = diff_compression },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .field = "errors", .read = traffic_read_errors,
@@ -190,16 +181,14 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-buffer-requests", ROOT | OPERATION | TRAFFIC, DIFF_WARNS, .field = "bufferRequests", .read = traffic_read_buffer_requests,
 	  .not_in_policy = BY_AUTHOR, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-hidden", OPERATION | SETTING_CLOSES, DIFF_COMPARES, .field = "hidden", .read = access_read_hidden,
-	  .describe = describe_elsewhere, ONLY_IN_RULES,
-	  RESTRICTS },
+	  .describe = describe_elsewhere, ONLY_IN_RULES },
 	{ "x-apim-removed", ROOT, DIFF_COMPARES,
 	  .no_field = "it records what an overlay has removed" },
 	{ "x-apim-stub", ROOT, DIFF_COMPARES, .read = stub_read,
 	  .no_field = "the operator writes it for an API without a document" },
-	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS,
+	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS, DIFF_WARNS, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS,
 	  .defaults = { "the built-in limit", "no limit", rate_limits_skip_built_in },
-	  .describe = describe_limits, .describe_entry = describe_limit, .find_obstacle = obstacle_of_limits,
-	  .check_replacement = guards_check_limits },
+	  .describe = describe_limits, .describe_entry = describe_limit, .find_obstacle = obstacle_of_limits },
 	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .field = "mcp", .read = mcp_read_setting,
 	  .not_in_rule = "an API has one MCP endpoint, and the field tool configures an operation" },
 	{ "x-apim-tool", OPERATION | SETTING_NOT_IN_ROUTE, DIFF_COMPARES, .field = "tool", .merge = MERGE_MEMBERS,
@@ -217,25 +206,20 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, OF_DOCUMENT },
 	{ "x-wso2-disable-security", ROOT | OPERATION | SETTING_OPENS_IF_TRUE, DIFF_COMPARES, .field = "open",
 	  .describe = describe_elsewhere,
-	  .not_in_api = "opening all operations takes a rule for \"*\"", .not_in_policy = "only the API's author may open an operation",
-	  .restricts = guards_are_in_false },
+	  .not_in_api = "opening all operations takes a rule for \"*\"", .not_in_policy = "only the API's author may open an operation" },
 	{ "x-apim-identify-callers", OPERATION, DIFF_COMPARES, .field = "identifyCallers", .read = access_read_identify_callers,
 	  .describe = describe_elsewhere, .find_obstacle = obstacle_of_identification, ONLY_IN_RULES },
 	{ "x-apim-sign-in", OPERATION | SETTING_OPENS, DIFF_COMPARES, .field = "signIn",
-	  .describe = describe_sign_in, ONLY_IN_RULES,
-	  RESTRICTS },
+	  .describe = describe_sign_in, ONLY_IN_RULES },
 	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, OF_DOCUMENT },
 	{ "x-auth-type", OPERATION, DIFF_COMPARES, HAS_FIELD("open") },
-	{ "x-scope", OPERATION, DIFF_COMPARES, HAS_FIELD("scopes"),
-	  RESTRICTS },
+	{ "x-scope", OPERATION, DIFF_COMPARES, HAS_FIELD("scopes") },
 	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, .read = tier_check, HAS_FIELD("rateLimits") },
 	{ "x-throttling-tier", OPERATION, DIFF_WARNS, .read = tier_check, HAS_FIELD("rateLimits") },
 	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, .read = interceptor_refuse, UNSUPPORTED },
 	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, .read = interceptor_refuse, UNSUPPORTED },
-	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, OF_DOCUMENT,
-	  RESTRICTS },
-	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, OF_DOCUMENT,
-	  RESTRICTS },
+	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, OF_DOCUMENT },
+	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, OF_DOCUMENT },
 	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS,
 	  .remainder = validation_remainder, .find_obstacle = obstacle_of_validation, .describe = describe_validation },
 	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .read = validation_check_json_types, OF_DOCUMENT },
@@ -248,8 +232,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, OF_DOCUMENT },
 	{ "x-mediation-script", OPERATION, DIFF_IGNORES, .read = script_warn, UNSUPPORTED },
 	{ "x-wso2-transports", ROOT, DIFF_COMPARES, OF_DOCUMENT },
-	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, OF_DOCUMENT,
-	  RESTRICTS },
+	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, OF_DOCUMENT },
 };
 /* clang-format on */
 
@@ -289,13 +272,11 @@ bool extension_is_of_traffic(const char *name)
 	return false;
 }
 
-bool extension_restricts(const struct json *member)
+bool extension_restricts(const char *name, const struct json *value)
 {
-	const char *name = json_key(member);
-
 	for (const struct setting_row *e = extensions; e < extensions + ARRAY_LEN(extensions); e++)
 		if (str_eq(name, e->name) || str_eq(name, e->field))
-			return setting_is_guard(e, member);
+			return setting_is_guard(e, value);
 	return false;
 }
 

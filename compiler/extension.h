@@ -18,8 +18,8 @@ bool extension_is_ours(const char *name);
 /* Returns whether the setting with this extension or field has the flag SETTING_OF_TRAFFIC. */
 bool extension_is_of_traffic(const char *name);
 
-/* Returns whether the member is a guard, if its key is the extension or field of a setting. */
-bool extension_restricts(const struct json *member);
+/* Returns whether the value is a guard, if `name` is the extension or field of a setting. */
+bool extension_restricts(const char *name, const struct json *value);
 
 /* Returns the remedy for a misplaced extension, such as "move it to the root". */
 const char *extension_locate(struct arena *a, const char *name);

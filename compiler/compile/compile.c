@@ -434,7 +434,7 @@ static struct contract *emit(struct compiler *k)
 	routes_check(&k->models);
 	prefixes_check(&k->models);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
-	claim_headers_withhold(&k->whole, &k->models);
+	trusted_headers_withhold(&k->whole, &k->models);
 	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models)

@@ -1,6 +1,7 @@
 #include "compiler/diff/restored.h"
 
 #include "compiler/diff/release.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/table.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
@@ -148,6 +149,32 @@ static bool rule_is_recorded(const struct guarded *g, const struct json *rule)
 	return false;
 }
 
+static bool entry_is_decided(const struct guarded *g, const struct guard_pair *pair,
+	const struct guard *lost, const char *name)
+{
+	vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
+		if (!rule_is_recorded(g, rule->place.at) &&
+			rule_decides_entry(pair->lax_model->reader.a, pair->lax, rule, lost, name))
+			return true;
+	return false;
+}
+
+/* Returns whether `lax` lacks an entry of the guard's field that no new rule changes or lifts. */
+static bool entry_is_lost(const struct guarded *g, const struct guard_pair *pair)
+{
+	for (const struct guard *lost = NULL; (lost = guard_next_weakened(pair, lost));) {
+		if (!lost->entries || !str_eq(lost->field, g->guard->field))
+			continue;
+		const struct vec names = lost->entries->list_lost(pair->lax_model->reader.a,
+			lost->entries, &pair->strict->contract, &pair->lax->contract);
+
+		vec_foreach (const char *, name, &names)
+			if (!entry_is_decided(g, pair, lost, name))
+				return true;
+	}
+	return false;
+}
+
 /* Returns whether `lax` has lost the guard that `strict`, the same operation in g, has. A present
  * rule that is in the record is no decision about this operation, because a narrower rule may have
  * overridden it. */
@@ -159,9 +186,10 @@ static bool guard_is_lost(const struct guarded *g, const struct routed_operation
 	const struct guard_pair pair = { strict->model, lax->model, strict->op, lax->op,
 		g->settings };
 
-	if (!guard_find_rule(strict->op, field, member) ||
-		(present && !rule_is_recorded(g, present->place.at)))
+	if (!guard_find_rule(strict->op, field, member))
 		return false;
+	if (present && !rule_is_recorded(g, present->place.at))
+		return g->is_valid && entry_is_lost(g, &pair);
 	return g->is_valid ? guard_find_weakened(&pair) != NULL : !present;
 }
 

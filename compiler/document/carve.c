@@ -5,6 +5,7 @@
 #include "compiler/document/inherit.h"
 #include "compiler/document/paths.h"
 #include "compiler/guard/fall.h"
+#include "compiler/guard/table.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
@@ -20,7 +21,7 @@ static bool rule_has_guard(const struct model_rule *rule)
 		const struct json *value = json_get(rule->place.at, row->field);
 
 		if (setting_is_guard(row, value) ||
-			(row->levels & SETTING_HAS_GUARDS && row->merge == MERGE_ADDS &&
+			(setting_lists_guards(row) && row->merge == MERGE_ADDS &&
 				json_first(value)))
 			return true;
 	}

@@ -330,7 +330,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	paths_read(r, m, root);
 	if (!m->securities)
 		security_warning_check_document(r, m);
-	guards_check_sources(m);
+	sources_check(m);
 	access_apply(m);
 	removed_hide(m);
 	carve_guarded_paths(m);

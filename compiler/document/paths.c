@@ -4,6 +4,7 @@
 #include "compiler/document/join.h"
 #include "compiler/extension.h"
 #include "compiler/guard/head.h"
+#include "compiler/guard/sources.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
 #include "compiler/openapi/endpoint.h"
@@ -539,5 +540,6 @@ void paths_carve(struct model *m, struct model_path *path, const struct model_op
 		.is_carved = true };
 	operation_complete(m, &root, &(struct item){ whole->place, .path = path }, op);
 	qsort(path->operations.at, path->operations.n, sizeof(void *), by_method);
+	sources_check_operation(m, op);
 	access_apply_to_path(m, path, op);
 }

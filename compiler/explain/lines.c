@@ -5,7 +5,7 @@
  * the contract. */
 #include "compiler/explain/lines.h"
 
-#include "compiler/guard/table.h"
+#include "compiler/guard/rules.h"
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
 #include "compiler/setting/backends.h"
@@ -489,7 +489,7 @@ void describe_headers(const struct line_writer *w, const struct setting_row *row
 	for (size_t i = 0; rules && i < rules->withheld.n; i++)
 		line_add(w, row->field,
 			arena_printf(w->a, "request.remove: %s", rules->withheld.at[i]),
-			"taken from a claim on another operation of the backend");
+			"filled by the gateway on another operation of the backend");
 }
 
 /* Shows the extension under its own name if it applies, as released versions do. */

@@ -2,6 +2,7 @@
 
 #include "compiler/extension.h"
 #include "compiler/guard/security_order.h"
+#include "compiler/guard/table.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
@@ -43,7 +44,7 @@ static bool guard_is_missing(
 	const struct head_pair *p, const struct setting_row *row, const struct json *value)
 {
 	const bool has_guard = setting_is_guard(row, value) ||
-			       (row->levels & SETTING_HAS_GUARDS && row->merge != MERGE_REPLACES &&
+			       (setting_lists_guards(row) && row->merge != MERGE_REPLACES &&
 				       setting_has_entries(value));
 
 	if (!has_guard || json_equal(value, setting_own_value(p->m, p->head, row)))

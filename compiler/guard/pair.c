@@ -1,6 +1,7 @@
 #include "compiler/guard/pair.h"
 
-#include "compiler/openapi/template.h"
+#include "compiler/guard/advice.h"
+#include "compiler/guard/rules.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
@@ -8,18 +9,14 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	MAX_VALUE_BYTES = 100, /* of a value that a message repeats */
-};
-
 /* ---- the table ---- */
 
 /* How an author states that `lax` does without a guard. */
 enum lifting {
 	LIFT_NEVER,
-	LIFT_BY_OWN_FIELD,   /* its route, or a rule that `strict` lacks, sets the guard's field */
+	LIFT_BY_OWN_FIELD,   /* its route, or a rule that `strict` lacks, states the guard */
 	LIFT_BY_ALIAS,	     /* the same, and it also states its backendPath */
-	LIFT_BY_SINGLE_RULE, /* a rule for it alone sets the field */
+	LIFT_BY_SINGLE_RULE, /* a rule for it alone states the guard */
 	LIFT_BY_PATH_RULE,   /* the same, and the rule names its method and path */
 };
 
@@ -29,7 +26,9 @@ struct verdicts {
 	unsigned int refuses; /* the guards whose loss is an error, as a mask of enum guard_flag */
 	unsigned int warns;
 	unsigned int notes;
-	bool needs_rule; /* only the `binding` of a rule makes an error */
+	bool needs_rule;	/* only the `binding` of a rule makes an error */
+	bool keeps_permissions; /* but the loss of scopes or claims is an error without a rule */
+	bool passes_headers;	/* `lax` distrusts the headers that `strict` fills */
 };
 
 enum {
@@ -45,16 +44,16 @@ enum {
 
 /* clang-format off */
 static const struct verdicts relations[] = {
-	[RELATION_NARROWER] = { "whose calls it takes", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR },
+	[RELATION_NARROWER] = { "whose calls it takes", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR, .passes_headers = true },
 	[RELATION_ELSEWHERE] = { "whose calls it takes to another backend", LIFT_BY_OWN_FIELD, .refuses = AT_ANY_BACKEND },
 	[RELATION_SIBLING] = { TAKES_LONGER, LIFT_BY_OWN_FIELD, .refuses = ACCESS | TRUSTED_HEADERS },
 	[RELATION_WILDCARD] = { TAKES_LONGER, LIFT_BY_SINGLE_RULE, ACCESS | TRUSTED_HEADERS | GUARD_OF_HEADER | GUARD_OF_INPUT, GUARD_OF_RATE, .notes = ANY },
-	[RELATION_HEAD] = { "although a backend may serve both with one handler", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, MINOR, .notes = ANY },
-	[RELATION_ALIAS] = { ALL_REACH, LIFT_BY_ALIAS, ACCESS | TRUSTED_HEADERS, .warns = MINOR },
-	[RELATION_BELOW] = { ALL_REACH, LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR },
+	[RELATION_HEAD] = { "although a backend may serve both with one handler", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, MINOR, .notes = ANY, .passes_headers = true },
+	[RELATION_ALIAS] = { ALL_REACH, LIFT_BY_ALIAS, ACCESS | TRUSTED_HEADERS, .warns = MINOR, .passes_headers = true },
+	[RELATION_BELOW] = { ALL_REACH, LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR, .passes_headers = true },
 	[RELATION_BELOW_CLOSED] = { ALL_REACH, LIFT_BY_OWN_FIELD, .refuses = ACCESS },
 	[RELATION_OVERLAPPING] = { "whose path at the backend some of its calls reach", LIFT_BY_OWN_FIELD, TRUSTED_HEADERS, .warns = MINOR },
-	[RELATION_MOVED] = { "whose path it has at the backend", LIFT_BY_SINGLE_RULE, ANY, .notes = ANY, .needs_rule = true },
+	[RELATION_MOVED] = { "whose path it has at the backend", LIFT_BY_SINGLE_RULE, ANY, .notes = ANY, .needs_rule = true, .keeps_permissions = true, .passes_headers = true },
 	[RELATION_MAYBE_MOVED] = { "and has a matching path at the backend", LIFT_BY_SINGLE_RULE, .notes = ANY },
 	[RELATION_RELEASE] = { .lifting = LIFT_BY_PATH_RULE, .refuses = ANY },
 	[RELATION_HEIR] = { .lifting = LIFT_NEVER, .refuses = ACCESS },
@@ -96,21 +95,44 @@ static bool field_is_own(const struct guard_pair *pair, const char *field, const
 	return rule && rule_states(rule, field, member) && !operation_has_rule(pair->strict, rule);
 }
 
-/* Returns whether a rule that `strict` lacks names the guard's part of its field. An author who
- * only sets a header, or denies a range, has not thought of the other parts. */
-static bool part_is_named(const struct guard_pair *pair, const struct guard *g)
+static bool rule_may_lift(
+	const struct guard_pair *pair, enum lifting how, const struct model_rule *rule)
 {
-	if (!g->part)
-		return true;
-	vec_foreach (const struct model_rule *, rule, &pair->lax->rules) {
-		const struct json *value = json_path(rule->place.at, g->field, g->member, NULL);
-
-		if (rule_states(rule, g->field, g->member) &&
-			!operation_has_rule(pair->strict, rule) &&
-			(!json_first(value) || json_get(value, g->part)))
-			return true;
+	switch (how) {
+	case LIFT_NEVER:
+		break;
+	case LIFT_BY_OWN_FIELD:
+		return !operation_has_rule(pair->strict, rule);
+	case LIFT_BY_ALIAS:
+		return !operation_has_rule(pair->strict, rule) &&
+		       field_is_own(pair, "backendPath", NULL);
+	case LIFT_BY_SINGLE_RULE:
+		return rule_is_for_one(pair->lax, rule);
+	case LIFT_BY_PATH_RULE:
+		return rule->shape != NULL;
 	}
 	return false;
+}
+
+/* Returns an entry of the guard that `lax` lacks, and that it neither changes nor lifts on purpose.
+ * Returns NULL if there is none. */
+static const char *entry_find_unlifted(
+	const struct guard_pair *pair, enum lifting how, const struct guard *g)
+{
+	struct arena *a = pair->lax_model->reader.a;
+	const struct vec lost =
+		g->entries->list_lost(a, g->entries, &pair->strict->contract, &pair->lax->contract);
+
+	vec_foreach (const char *, name, &lost) {
+		bool is_decided = false;
+
+		vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
+			is_decided |= rule_decides_entry(a, pair->lax, rule, g, name) &&
+				      rule_may_lift(pair, how, rule);
+		if (!is_decided)
+			return name;
+	}
+	return NULL;
 }
 
 static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, const struct guard *g)
@@ -118,13 +140,15 @@ static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, con
 	const struct model_rule *rule = guard_find_rule(pair->lax, g->field, g->member);
 	const char *field = guard_field(g);
 
+	if (g->entries)
+		return !entry_find_unlifted(pair, how, g);
 	switch (how) {
 	case LIFT_NEVER:
 		break;
 	case LIFT_BY_OWN_FIELD:
-		return field_is_own(pair, field, g->member) && part_is_named(pair, g);
+		return field_is_own(pair, field, g->member);
 	case LIFT_BY_ALIAS:
-		return field_is_own(pair, field, g->member) && part_is_named(pair, g) &&
+		return field_is_own(pair, field, g->member) &&
 		       (g->flags & MINOR || field_is_own(pair, "backendPath", NULL));
 	case LIFT_BY_SINGLE_RULE:
 		return guard_is_set_alone(pair->lax, field, g->member) ||
@@ -133,6 +157,16 @@ static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, con
 		return rule && rule->shape;
 	}
 	return false;
+}
+
+/* Names what `lax` has lost of a guard that is not lifted. */
+static const char *loss_describe(
+	const struct guard_pair *pair, enum relation relation, const struct guard *g)
+{
+	if (!g->entries)
+		return g->find_lacking(pair);
+	return entry_describe(pair->lax_model->reader.a, g->entries,
+		entry_find_unlifted(pair, relations[relation].lifting, g));
 }
 
 /* Returns whether the guard closes a route for all calls, which then only decides what happens to
@@ -148,11 +182,10 @@ static bool guard_closes_fallback(const struct model_operation *op, const struct
 static bool guard_has_own_source(
 	struct model *m, const struct model_operation *op, const struct guard *g)
 {
-	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings; row++)
-		if (str_eq(row->field, g->field))
-			return json_path(setting_own_value(m, op, row), g->member, NULL) ||
-			       json_path(setting_own_value(m, NULL, row), g->member, NULL);
-	return true;
+	const struct setting_row *row = setting_row_of_field(m, g->field);
+
+	return json_path(setting_own_value(m, op, row), g->member, NULL) ||
+	       json_path(setting_own_value(m, NULL, row), g->member, NULL);
 }
 
 /* Returns whether the two operations differ in the guard only because of a policy, which must not
@@ -185,10 +218,24 @@ static const struct guard *loss_next(const struct guard_pair *pair, enum relatio
 	return NULL;
 }
 
-static bool guard_is_bound_by_rule(const struct guard_pair *pair, const struct guard *g)
+/* An operation that needs no credentials checks neither scopes nor claims. */
+static bool loss_is_of_permission(const struct guard_pair *pair, const struct guard *g)
 {
-	return !pair->strict->is_hidden && !pair->lax->contract.fixed_response &&
-	       guard_find_rule(pair->strict, g->binding, g->member);
+	const struct model_operation *strict = pair->strict;
+
+	if (g->flags & GUARD_OF_CREDENTIALS && !pair->lax->secured)
+		return strict->scopes->n > 0 || strict->contract.claims.n > 0;
+	return g->flags & (GUARD_IS_SCOPE | GUARD_IS_CLAIM);
+}
+
+/* Returns whether the guard holds even where the path of `lax` is its author's choice. */
+static bool guard_is_binding(
+	const struct guard_pair *pair, const struct verdicts *v, const struct guard *g)
+{
+	if (pair->strict->is_hidden || pair->lax->contract.fixed_response)
+		return false;
+	return guard_find_rule(pair->strict, g->binding, g->member) ||
+	       (v->keeps_permissions && loss_is_of_permission(pair, g));
 }
 
 const struct guard *pair_next_error(
@@ -198,7 +245,7 @@ const struct guard *pair_next_error(
 	const struct guard *g = previous;
 
 	while ((g = loss_next(pair, relation, v->refuses, g)))
-		if (!v->needs_rule || guard_is_bound_by_rule(pair, g))
+		if (!v->needs_rule || guard_is_binding(pair, v, g))
 			return g;
 	return NULL;
 }
@@ -210,124 +257,7 @@ bool pair_loses_access(const struct guard_pair *pair)
 		       !pair->lax->is_hidden);
 }
 
-/* ---- the lines that keep and lift a guard ---- */
-
-/* Returns what the document requires of `lax` in a field, or NULL. A rule replaces that value, so
- * both lines must repeat it. */
-static struct json *declared_value(const struct guard_pair *pair, const char *field)
-{
-	const struct model_operation *lax = pair->lax;
-	struct arena *a = pair->lax_model->reader.a;
-	struct vec names = { 0 };
-
-	if (lax->route || !lax->secured)
-		return NULL;
-	if (str_eq(field, "scopes"))
-		names = *lax->scopes;
-	if (str_eq(field, "security") && lax->security && lax->declared_security)
-		vec_foreach (const struct model_name *, n, &lax->security->names)
-			if (!vec_has_str(&names, n->name))
-				vec_add(a, &names, arena_dup(a, n->name));
-	return names.n > 0 ? json_of_texts(a, &names) : NULL;
-}
-
-/* Returns the field with the value that `strict` has, as the author could write it. */
-static const char *keeping_line(const struct guard_pair *pair, const struct guard *g)
-{
-	struct arena *a = pair->lax_model->reader.a;
-	const char *field = g->advice->field;
-	const struct model_rule *rule = guard_find_rule(pair->strict, field, g->member);
-
-	if (setting_joins_route(pair->strict, rule, field) && operation_has_rule(pair->lax, rule))
-		rule = &pair->strict->route->rule;
-	const struct json *value = rule ? json_path(rule->place.at, field, g->member, NULL) : NULL;
-
-	if (!value && g->flags & GUARD_IS_SCOPE && pair->strict->scopes->n > 0)
-		value = json_of_texts(a, pair->strict->scopes);
-	struct json *both = g->flags & GUARD_IS_SCOPE ? declared_value(pair, field) : NULL;
-
-	json_foreach (scope, both ? value : NULL)
-		if (!json_has_str(both, json_str(scope)))
-			json_add_str(a, both, json_str(scope));
-	value = both && value ? both : value;
-	if (!value || strlen(json_text(a, value)) > MAX_VALUE_BYTES)
-		return arena_printf(a, "%s: %s", field, g->advice->example);
-	return g->member ? arena_printf(a, "%s: {%s: %s}", field, g->member, json_text(a, value))
-			 : arena_printf(a, "%s: %s", field, json_text(a, value));
-}
-
-static const char *lifting_line(const struct guard_pair *pair, const struct guard *g)
-{
-	struct arena *a = pair->lax_model->reader.a;
-	const char *field = g->advice->field;
-	const struct json *declared = declared_value(pair, field);
-
-	if (str_eq(field, "security") && pair->lax->contract.sign_in == SIGN_IN_REQUIRED)
-		return "signIn: true";
-	return declared ? arena_printf(a, "%s: %s", field, json_text(a, declared))
-			: guard_lifting_line(a, field);
-}
-
-const char *operation_holder_text(struct arena *a, const struct model_operation *op)
-{
-	if (op->route)
-		return "this route";
-	return arena_printf(a, "a rule with match: \"%s %.200s\" in spec.operations",
-		method_name(op->method), op->template);
-}
-
-/* The guards that one message names. Each text is a list. */
-struct loss {
-	struct vec fields; /* const char * */
-	const char *lacking;
-	const char *keeping;
-	const char *lifting;
-};
-
-static const char *list_add(struct arena *a, const char *list, const char *word, const char *item)
-{
-	return list ? arena_printf(a, "%s%s%s", list, word, item) : item;
-}
-
-static void loss_add(struct loss *loss, const struct guard_pair *pair, const struct guard *g)
-{
-	struct arena *a = pair->lax_model->reader.a;
-
-	/* No rule keeps a guard that follows from a schema, so it needs a message of its own. */
-	if (vec_has_str(&loss->fields, g->advice->field) ||
-		(g->flags & GUARD_IN_SCHEMA && loss->lacking))
-		return;
-	vec_add(a, &loss->fields, arena_dup(a, g->advice->field));
-	loss->lacking = list_add(a, loss->lacking, " and ", g->find_lacking(pair));
-	loss->lifting = list_add(a, loss->lifting, ", ", lifting_line(pair, g));
-	if (!(g->flags & GUARD_IN_SCHEMA))
-		loss->keeping = list_add(a, loss->keeping, ", ", keeping_line(pair, g));
-}
-
-/* Returns whether `strict` is a second way to the backend path of `lax`. Its request headers then
- * often serve to tell the two apart, so copying them would be wrong. */
-static bool strict_is_second_entry(const struct guard_pair *pair)
-{
-	return pair->strict->contract.backend_path && !pair->lax->contract.backend_path &&
-	       !template_covers(pair->strict->template, pair->lax->template);
-}
-
-static const char *remedy_describe(const struct guard_pair *pair, const struct loss *loss)
-{
-	struct arena *a = pair->lax_model->reader.a;
-	const char *holder = operation_holder_text(a, pair->lax);
-
-	if (!loss->keeping)
-		return arena_printf(a,
-			"give it the same requestBody, or make it an exception with %s in %s",
-			loss->lifting, holder);
-	if (str_eq(loss->fields.at[0], "headers") && strict_is_second_entry(pair))
-		return arena_printf(a,
-			"if that rule is meant only for %.200s, make it an exception with %s; otherwise add %s to %s",
-			pair->strict->template, loss->lifting, loss->keeping, holder);
-	return arena_printf(a, "add %s to %s, or make it an exception with %s", loss->keeping,
-		holder, loss->lifting);
-}
+/* ---- reports within one revision ---- */
 
 static const char *problem_describe(
 	const struct guard_pair *pair, enum relation relation, const char *lacking)
@@ -338,15 +268,13 @@ static const char *problem_describe(
 		relations[relation].text);
 }
 
-/* ---- reports within one revision ---- */
-
 static bool errors_report(const struct guard_pair *pair, enum relation relation)
 {
 	struct reader *r = &pair->lax_model->reader;
 	struct loss loss = { 0 };
 
 	for (const struct guard *g = NULL; (g = pair_next_error(pair, relation, g));)
-		loss_add(&loss, pair, g);
+		loss_add(&loss, pair, g, loss_describe(pair, relation, g));
 	if (!loss.lacking)
 		return false;
 	if (relation == RELATION_ALIAS && !field_is_own(pair, "backendPath", NULL))
@@ -354,7 +282,7 @@ static bool errors_report(const struct guard_pair *pair, enum relation relation)
 			backend_template(pair->lax));
 	reader_refuse_edit(r, "GuardDropped", pair->lax->place, "the gateway refuses these calls",
 		"%s; %s", problem_describe(pair, relation, loss.lacking),
-		remedy_describe(pair, &loss));
+		loss_describe_remedy(pair, &loss));
 	operation_refuse_for(pair->lax_model, pair->lax, pair->strict_model, pair->strict);
 	return true;
 }
@@ -366,7 +294,8 @@ static void minor_losses_report(const struct guard_pair *pair, enum relation rel
 
 	for (const struct guard *g = NULL;
 		(g = loss_next(pair, relation, v->warns | v->notes, g));) {
-		const char *problem = problem_describe(pair, relation, g->find_lacking(pair));
+		const char *lacking = loss_describe(pair, relation, g);
+		const char *problem = problem_describe(pair, relation, lacking);
 		struct loss loss = { 0 };
 
 		if (!(g->flags & v->warns)) {
@@ -376,16 +305,27 @@ static void minor_losses_report(const struct guard_pair *pair, enum relation rel
 					problem, g->field ? g->field : g->key));
 			continue;
 		}
-		loss_add(&loss, pair, g);
+		loss_add(&loss, pair, g, lacking);
 		reader_warn(r, "SettingDropped", place_get(r, pair->lax->place, g->field), "%s; %s",
-			problem, remedy_describe(pair, &loss));
+			problem, loss_describe_remedy(pair, &loss));
 	}
+}
+
+static bool headers_are_lifted(const struct guard_pair *pair)
+{
+	vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
+		if (entries_of_removed_headers.is_lifted(json_get(rule->place.at, "headers")) &&
+			!operation_has_rule(pair->strict, rule))
+			return true;
+	return false;
 }
 
 void pair_judge(const struct guard_pair *pair, enum relation relation)
 {
 	const struct model_operation *strict = pair->strict;
 
+	if (relations[relation].passes_headers && !headers_are_lifted(pair))
+		operation_add_header_source(pair->lax_model, pair->lax, strict);
 	if (!errors_report(pair, relation))
 		minor_losses_report(pair, relation);
 	/* Nobody has lifted the guard that `strict` has lost, so it still covers `lax`. */
@@ -466,7 +406,7 @@ static const char *operation_address(
 static const char *change_describe(struct arena *a, const struct guard_pair *pair,
 	enum relation relation, const struct guard *g)
 {
-	const char *lacking = g->find_lacking(pair);
+	const char *lacking = loss_describe(pair, relation, g);
 	struct loss loss = { 0 };
 
 	if (relation == RELATION_RELEASE)
@@ -488,11 +428,11 @@ static const char *change_describe(struct arena *a, const struct guard_pair *pai
 			"add a route for its path with that guard and undocumented: true, "
 			"or accept the change with an optional rule that lifts the guard",
 			operation_describe(a, pair->lax), lacking);
-	loss_add(&loss, pair, g);
+	loss_add(&loss, pair, g, lacking);
 	return arena_printf(a, "%s of the earlier image would bypass %s of %s; %s",
 		operation_address(a, pair->lax_model, pair->lax), lacking,
 		operation_address(a, pair->strict_model, pair->strict),
-		remedy_describe(pair, &loss));
+		loss_describe_remedy(pair, &loss));
 }
 
 bool pair_refuse_change(const struct guard_pair *pair, enum relation relation,

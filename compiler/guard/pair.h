@@ -1,5 +1,5 @@
 /* Judges two operations of which one, `lax`, may get calls that the guards of the other, `strict`,
- * are meant for (ADR 169). The finders in route/, compile/ and diff/ only list such pairs with
+ * are meant for (ADR 169). The finders here and in diff/ only list such pairs with
  * their relation. One table here decides which lost guard is an error, and how an author lifts it.
  */
 #ifndef COMPILER_GUARD_PAIR_H
@@ -29,7 +29,8 @@ enum relation {
 };
 
 /* Reports what `lax` lacks, with the lines that keep and lift it. An error refuses only edits: in
- * an accepted revision, the gateway refuses the calls of `lax` instead. */
+ * an accepted revision, the gateway refuses the calls of `lax` instead. It also
+ * adds to lax->header_sources. */
 void pair_judge(const struct guard_pair *pair, enum relation relation);
 
 /* Returns the next guard after `previous` whose loss is an error, or NULL. */
@@ -43,8 +44,5 @@ bool pair_refuse_change(const struct guard_pair *pair, enum relation relation,
 /* Returns whether `lax` admits a caller whom `strict` refuses, even on purpose. The gateway then
  * lets no call that is meant for `strict` go to `lax`. */
 bool pair_loses_access(const struct guard_pair *pair);
-
-/* Says where the author can set a field for the operation: in its route, or in a rule. */
-const char *operation_holder_text(struct arena *a, const struct model_operation *op);
 
 #endif

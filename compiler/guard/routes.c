@@ -133,8 +133,11 @@ static void head_check(struct model *m, const struct model_path *p)
 	const struct model_operation *get = model_path_find_operation(p, METHOD_GET);
 	const struct model_operation *head = model_path_find_operation(p, METHOD_HEAD);
 
-	if (get && head)
-		pair_judge(&(struct guard_pair){ m, m, get, head, NULL }, RELATION_HEAD);
+	if (!get || !head)
+		return;
+	pair_judge(&(struct guard_pair){ m, m, get, head, NULL }, RELATION_HEAD);
+	if (get->contract.is_refused && head->has_guards_of_get)
+		operation_refuse(m, head);
 }
 
 /* ---- regular expressions ---- */

@@ -1,243 +1,232 @@
 #include "compiler/guard/sources.h"
 
+#include "compiler/guard/advice.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/security_order.h"
-#include "compiler/guard/table.h"
+#include "compiler/openapi/template.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/security.h"
-#include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* How many operations the stronger source has, compared with the weaker one. */
+/* Which operations the stronger of two sources has, compared with the weaker one. */
 enum reach {
-	REACH_NARROWER, /* its value is deliberate */
-	REACH_EQUAL,	/* its value is deliberate for the members that it names */
-	REACH_WIDER,	/* its author may not have thought of the weaker source */
+	REACH_NARROWER,
+	REACH_EQUAL,
+	REACH_WIDER, /* its author may not have thought of the weaker source */
 };
 
-/* The source `strong` has replaced the whole value at `weak`. */
-struct replacement {
+/* The sources of one guard's setting, for an operation or the root. */
+struct sources {
 	struct model *m;
 	const struct model_operation *op; /* NULL at the root */
+	const struct guard *guard;
 	const struct setting_row *row;
-	struct place weak;
-	const struct setting_origin *strong;
-	enum reach reach;
-	bool is_declared; /* `weak` is in an operation of the document */
+	struct vec origins; /* struct setting_origin *, the strongest first */
 };
 
-/* ---- values ---- */
+/* ---- reach ---- */
 
-/* Returns whether a list has the entry. A single value counts as a list of one. */
-static bool list_has(const struct json *list, const struct json *entry)
+/* Orders the sources of an operation by how many operations they apply to. It counts the matches,
+ * because a gateway gets every `match` as a list of routes. A prefix also has future operations.
+ * `rule` is NULL for a part of the document. */
+static size_t rule_width(const struct model_rule *rule, const struct model_operation *op)
 {
-	json_foreach (v, list)
-		if (json_equal(v, entry))
-			return true;
-	return json_equal(list, entry);
+	if (!rule)
+		return 2;
+	if (rule->is_for_all || rule == op->inherited)
+		return SIZE_MAX;
+	return 2 * (rule_is_for_one(op, rule) ? 1 : rule->operations.n) + (rule->prefix != NULL);
 }
 
-/* Returns an entry of the list `needed` that the list `present` lacks, or NULL. */
-static const struct json *entry_find_lacking(const struct json *needed, const struct json *present)
+static enum reach reach_by_width(
+	const struct sources *s, const struct model_rule *strong, const struct model_rule *weak)
 {
-	if (!json_is_array(needed))
-		return needed && !list_has(present, needed) ? needed : NULL;
-	json_foreach (v, needed)
-		if (!list_has(present, v))
-			return v;
-	return NULL;
+	if (!s->op || rule_width(strong, s->op) == rule_width(weak, s->op))
+		return REACH_EQUAL;
+	return rule_width(strong, s->op) < rule_width(weak, s->op) ? REACH_NARROWER : REACH_WIDER;
 }
 
-bool guards_are_in_false(const struct json *value)
+/* Returns whether `outer` matches every operation of `inner`. The result is stored, because each of
+ * these operations asks for it. */
+static bool rule_is_within(
+	struct model *m, const struct model_rule *inner, const struct model_rule *outer)
 {
-	return json_is_bool(value) && !json_is_true(value);
+	const uintptr_t key[] = { (uintptr_t)inner, (uintptr_t)outer };
+	bool *is_within = map_get(&m->shared_values, MAP_KEY(key));
+
+	if (is_within)
+		return *is_within;
+	is_within = arena_alloc(m->reader.a, sizeof(*is_within));
+	*is_within = true;
+	vec_foreach (const struct model_operation *, op, &inner->operations)
+		*is_within &= operation_has_rule(op, outer);
+	map_set(m->reader.a, &m->shared_values, MAP_KEY(key), is_within);
+	return *is_within;
 }
 
-bool guards_are_in_value(const struct json *value)
+/* Works like reach_by_width, but a rule that only overlaps the weaker one counts as wider. */
+static enum reach reach_exactly(
+	const struct sources *s, const struct model_rule *strong, const struct model_rule *weak)
 {
-	return setting_has_entries(value) && !json_is_null(value) && !guards_are_in_false(value);
-}
+	const enum reach reach = reach_by_width(s, strong, weak);
 
-/* An entry of OpenAPI's `security` names a scheme even if it lists no scopes. */
-bool guards_are_in_security(const struct json *value)
-{
-	json_foreach (entry, value)
-		if (json_first(entry))
-			return true;
-	return guards_are_in_value(value);
-}
-
-/* Returns the first header that the rules for requests remove or set from a claim, or NULL. */
-static const char *trusted_header_find(const struct json *request)
-{
-	const struct json *from_claim = json_first(json_get(request, "fromClaims"));
-
-	return from_claim ? json_key(from_claim)
-			  : json_str(json_first(json_get(request, "remove")));
-}
-
-bool guards_are_in_headers(const struct json *value)
-{
-	return trusted_header_find(json_get(value, "request")) != NULL;
-}
-
-static bool list_admits_all(const struct json *allow)
-{
-	return json_has_str(allow, "0.0.0.0/0");
-}
-
-bool guards_are_in_ranges(const struct json *value)
-{
-	return json_first(json_get(value, "deny")) ||
-	       (guards_are_in_value(value) && !list_admits_all(json_get(value, "allow")));
+	if (!strong || !weak || rule_width(weak, s->op) == SIZE_MAX)
+		return reach;
+	if (strong->prefix && weak->prefix && !template_covers(weak->prefix, strong->prefix))
+		return REACH_WIDER;
+	if (strong->prefix && weak->prefix)
+		return template_covers(strong->prefix, weak->prefix) ? REACH_EQUAL : REACH_NARROWER;
+	return rule_is_for_one(s->op, strong) || rule_is_within(s->m, strong, weak) ? reach
+										    : REACH_WIDER;
 }
 
 /* ---- reports ---- */
 
-/* An author may be unable to edit the document, and then needs another way to lift its guard. */
-static const char *other_lifting_describe(const struct replacement *r)
+static const char *origin_path(const struct sources *s, const struct setting_origin *o)
 {
-	struct arena *a = r->m->reader.a;
-
-	if (!r->op)
-		return ", or with an overlay";
-	if (!r->is_declared)
-		return "";
-	return arena_printf(
-		a, ", or put a rule with %s before that one", guard_lifting_line(a, r->row->field));
+	return place_settle(&s->m->reader, o->place).path;
 }
 
-/* Reports that the guard `name` is lost, which is written at `lost`. */
-static void guard_report(const struct replacement *r, struct place lost, const char *name)
+static void loss_refuse(const struct sources *s, struct place lost, const char *name,
+	const struct setting_origin *strong, const char *remedy)
 {
-	struct reader *reader = &r->m->reader;
-	struct arena *a = reader->a;
-	const char *by = place_settle(reader, r->strong->place).path;
-
-	if (r->reach == REACH_NARROWER) {
-		reader_note(reader, lost,
-			arena_printf(a,
-				"\"%.100s\" does not apply where %s replaces the whole value; repeat it there unless that is intended",
-				name, by));
-		return;
-	}
-	reader_refuse_edit(reader, "GuardDropped", lost,
-		r->op ? "the gateway refuses the calls that it is meant for"
+	reader_refuse_edit(&s->m->reader, "GuardDropped", lost,
+		s->op ? "the gateway refuses the calls that it is meant for"
 		      : "the gateway refuses all calls",
-		"\"%.100s\" would not apply, because %s replaces the whole value; to keep it, repeat it %s; to lift it, remove it here%s",
-		name, by, r->reach == REACH_WIDER ? "there or in a later, narrower rule" : "there",
-		other_lifting_describe(r));
-	if (r->op)
-		operation_refuse(r->m, r->op);
+		"\"%.100s\" would not apply, because %s replaces it; %s", name,
+		origin_path(s, strong), remedy);
+	if (s->op)
+		operation_refuse(s->m, s->op);
 	else
-		model_refuse_all(r->m);
+		model_refuse_all(s->m);
 }
 
-static void setting_warn(const struct replacement *r, struct place lost, const char *name)
+static void loss_warn(const struct sources *s, struct place lost, const char *name)
 {
-	reader_warn(&r->m->reader, "SettingDropped", lost,
+	reader_warn(&s->m->reader, "SettingDropped", lost,
 		"\"%.100s\" does not apply, because %s replaces the whole value; repeat it there, or remove it here",
-		name, place_settle(&r->m->reader, r->strong->place).path);
+		name, origin_path(s, s->origins.at[0]));
 }
 
-/* ---- single settings ---- */
-
-void guards_check_claims(const struct replacement *r)
+/* An author may be unable to edit the document, and then needs a rule to lift its guard. */
+static const char *wider_remedy(const struct sources *s, const struct model_rule *weak)
 {
-	json_foreach (claim, r->weak.at) {
-		const struct json *values = json_get(r->strong->value, json_key(claim));
+	struct arena *a = s->m->reader.a;
+	const char *text =
+		"to keep it, repeat it there or in a later, narrower rule; to lift it, remove it here";
 
-		if (json_key(claim) &&
-			(!values || (r->reach == REACH_WIDER && entry_find_lacking(values, claim))))
-			guard_report(
-				r, place_member(&r->m->reader, r->weak, claim), json_key(claim));
+	if (weak)
+		return text;
+	return arena_printf(a, "%s, or put %s into %s before that one", text,
+		guard_lifting_line(a, s->row->field), operation_holder_text(a, s->op));
+}
+
+/* Says how a source that is not wider lifts the entry. */
+static const char *lifting_describe(const struct sources *s, const struct setting_origin *strong)
+{
+	const struct entry_kind *kind = s->guard->entries;
+	struct arena *a = s->m->reader.a;
+	const char *line = guard_lifting_line(a, s->row->field);
+
+	if (kind->lifted_part)
+		return arena_printf(a, "write %s: %s", s->row->field,
+			entry_lifting_text(a, kind, strong->place.at));
+	if (!s->op)
+		return "remove it here, or with an overlay";
+	if (strong->rule->is_route)
+		return arena_printf(a, "write %s, and restate the other entries in a rule", line);
+	return arena_printf(a, "put a rule with the same match and %s before that one", line);
+}
+
+static const char *entry_remedy(const struct sources *s, const struct setting_origin *weak,
+	const struct setting_origin *strong)
+{
+	struct arena *a = s->m->reader.a;
+
+	if (reach_exactly(s, strong->rule, weak->rule) == REACH_WIDER)
+		return wider_remedy(s, weak->rule);
+	const struct json *both = policy_merge(a, s->row, weak->place.at, strong->place.at);
+
+	return arena_printf(a, "to keep it, write %s there; to lift it, %s",
+		advice_keeping_line(a, s->guard, both), lifting_describe(s, strong));
+}
+
+/* ---- entries ---- */
+
+/* Returns whether a stronger source changes or lifts the entry of `weak`, and may do so. */
+static bool entry_is_decided(const struct sources *s, const struct guard_entry *entry,
+	const struct setting_origin *weak, const struct setting_origin *strong)
+{
+	struct arena *a = s->m->reader.a;
+	const struct entry_kind *kind = entry->kind;
+	const bool is_stated =
+		strong->rule ? rule_decides_entry(a, s->op, strong->rule, s->guard, entry->name)
+			     : kind->is_named(a, strong->place.at, entry->name);
+
+	switch (reach_exactly(s, strong->rule, weak->rule)) {
+	case REACH_NARROWER:
+		/* The calls of an operation with a fixed response reach no backend. */
+		return is_stated || s->op->contract.fixed_response;
+	case REACH_EQUAL:
+		return kind->is_lifted(strong->place.at) || (is_stated && !kind->adds_up);
+	case REACH_WIDER:
+		break;
+	}
+	return false;
+}
+
+/* Returns the source that drops an entry of source i by accident, or NULL if there is none. A still
+ * stronger source may restore the entry, or decide about it. */
+static const struct setting_origin *dropper_find(
+	const struct sources *s, size_t i, const struct guard_entry *entry)
+{
+	const struct setting_origin *weak = s->origins.at[i], *dropper = NULL;
+	const bool is_by_name = s->op && s->row->merge == MERGE_BY_NAME;
+
+	if (weak->value && entry->kind->is_kept(s->m, entry, weak->value))
+		return NULL;
+	for (size_t k = 0; k < i; k++) {
+		const struct setting_origin *strong = s->origins.at[k];
+		const bool keeps = entry->kind->is_kept(s->m, entry, strong->place.at);
+
+		if ((keeps && strong->value && entry->kind->is_kept(s->m, entry, strong->value)) ||
+			(!keeps && entry_is_decided(s, entry, weak, strong)))
+			return NULL;
+		if (!keeps && (!is_by_name || entry->kind->is_named(s->m->reader.a,
+						      strong->place.at, entry->name)))
+			dropper = strong;
+	}
+	return dropper;
+}
+
+static void entries_check(const struct sources *s)
+{
+	const struct entry_kind *kind = s->guard->entries;
+	struct reader *r = &s->m->reader;
+
+	for (size_t i = 1; i < s->origins.n; i++) {
+		const struct setting_origin *weak = s->origins.at[i];
+		const struct vec names = kind->list(r->a, kind, weak->place.at);
+
+		vec_foreach (const char *, name, &names) {
+			const struct setting_origin *dropper = dropper_find(
+				s, i, &(struct guard_entry){ kind, weak->place.at, name });
+			const char *key = s->guard->member ? s->guard->member : name;
+
+			if (dropper)
+				loss_refuse(s, place_get(r, weak->place, key), name, dropper,
+					entry_remedy(s, weak, dropper));
+		}
 	}
 }
 
-void guards_check_headers(const struct replacement *r)
-{
-	struct arena *a = r->m->reader.a;
+/* ---- scopes, limits and other headers, which a narrower source replaces as a whole ---- */
 
-	json_foreach (member, r->weak.at) {
-		const struct place p = place_member(&r->m->reader, r->weak, member);
-		const struct vec kept =
-			policy_header_names(a, json_get(r->strong->value, json_key(member)));
-		const struct json *lost = policy_headers_without(a, member, &kept);
-		const struct vec names = policy_header_names(a, lost);
-
-		if (str_eq(json_key(member), "request") && trusted_header_find(lost))
-			guard_report(r, p, trusted_header_find(lost));
-		else if (names.n > 0)
-			setting_warn(r, p, names.at[0]);
-	}
-}
-
-void guards_check_limits(const struct replacement *r)
-{
-	const char *lost = json_str(entry_find_lacking(r->weak.at, r->strong->value));
-
-	if (lost && (r->reach == REACH_WIDER || !r->op))
-		setting_warn(r, r->weak, lost);
-}
-
-/* Returns the ranges of a value, which may have been replaced before anything has validated it. An
- * invalid value admits all addresses. */
-static const struct source_ranges *ranges_parse(struct model *m, const struct json *value)
-{
-	struct arena *a = m->reader.a;
-	const uintptr_t key[] = { (uintptr_t)value, (uintptr_t)ranges_parse };
-	struct source_ranges *ranges = map_get(&m->shared_values, MAP_KEY(key));
-	struct err ignored;
-
-	if (ranges)
-		return ranges;
-	const struct vec allow = json_texts(a, json_get(value, "allow"));
-	const struct vec deny = json_texts(a, json_get(value, "deny"));
-
-	ranges = arena_alloc(a, sizeof(*ranges));
-	ranges->allow.texts =
-		(struct contract_words){ (const char **)(uintptr_t)allow.at, allow.n };
-	ranges->deny.texts = (struct contract_words){ (const char **)(uintptr_t)deny.at, deny.n };
-	if (!source_ranges_index(a, ranges, &ignored))
-		*ranges = (struct source_ranges){ 0 };
-	map_set(a, &m->shared_values, MAP_KEY(key), ranges);
-	return ranges;
-}
-
-void guards_check_ranges(const struct replacement *r)
-{
-	const struct place allow = place_get(&r->m->reader, r->weak, "allow");
-	const struct place deny = place_get(&r->m->reader, r->weak, "deny");
-	const struct json *new_allow = json_get(r->strong->value, "allow");
-	const struct json *new_deny = json_get(r->strong->value, "deny");
-	const struct source_ranges *strong = ranges_parse(r->m, r->strong->value);
-	const struct source_ranges *weak = ranges_parse(r->m, r->weak.at);
-
-	if (allow.at && (r->reach == REACH_WIDER || !new_allow) && !list_admits_all(new_allow) &&
-		!source_ranges_contain(&(struct source_ranges){ .allow = weak->allow }, strong))
-		guard_report(r, allow, "allow");
-	/* An empty deny list drops the denied ranges on purpose. */
-	if ((!new_deny || json_first(new_deny)) &&
-		!source_ranges_contain(&(struct source_ranges){ .deny = weak->deny }, strong))
-		guard_report(r, deny, span_of(json_str(entry_find_lacking(deny.at, new_deny))).at);
-}
-
-void guards_check_scopes(const struct replacement *r)
-{
-	if (r->reach != REACH_WIDER)
-		return;
-	/* The document's scopes are still in op->scopes. */
-	const char *lost = r->weak.at == guards_find_declared_scopes(&r->m->reader, r->op).at
-				   ? security_scope_lacking(r->op, r->op->required_scopes)
-				   : json_str(entry_find_lacking(r->weak.at, r->strong->value));
-
-	if (lost)
-		guard_report(r, r->weak, lost);
-}
-
-struct place guards_find_declared_scopes(struct reader *r, const struct model_operation *op)
+/* Returns where the operation declares scopes outside their extension. The result has no value if
+ * it declares none. */
+static struct place declared_scopes_find(struct reader *r, const struct model_operation *op)
 {
 	struct place p =
 		place_get(r, op->place, json_get(op->place.at, "x-scope") ? "x-scope" : "security");
@@ -247,91 +236,127 @@ struct place guards_find_declared_scopes(struct reader *r, const struct model_op
 	return p;
 }
 
-bool guards_are_declared(
-	struct reader *r, const struct model_operation *op, const struct setting_row *row)
+bool value_lifts_declared_scopes(struct model *m, const struct model_operation *op,
+	const struct setting_row *row, const struct json *value)
 {
-	return row->find_declared_guards && row->find_declared_guards(r, op).at;
+	return str_eq(row->field, "scopes") && !json_first(value) &&
+	       declared_scopes_find(&m->reader, op).at;
 }
 
-/* ---- all settings ---- */
-
-/* Orders the sources of an operation by how many operations they apply to. It counts the matches,
- * because a gateway gets every `match` as a list of routes. A prefix also has future operations. */
-static size_t rule_width(const struct model_rule *rule, const struct model_operation *op)
+static void scope_refuse(
+	const struct sources *s, struct place p, const struct model_rule *weak, const char *lost)
 {
-	if (rule && rule->is_for_all)
-		return SIZE_MAX;
-	const size_t n = rule && rule->operations.n > 1 + op->twins.n ? rule->operations.n : 1;
+	const struct setting_origin *strong = s->origins.at[0];
 
-	return 2 * n + (rule && rule->prefix);
+	if (lost && reach_by_width(s, strong->rule, weak) == REACH_WIDER)
+		loss_refuse(s, p, lost, strong, wider_remedy(s, weak));
 }
 
-/* `rule` is that of the weaker source, or NULL for a part of the document. */
-static void replacement_check(
-	struct replacement r, struct place weak, const struct model_rule *rule)
+static void headers_compare(const struct sources *s, const struct setting_origin *weak)
 {
-	const size_t strong_width = r.op ? rule_width(r.strong->rule, r.op) : 0;
-	const size_t weak_width = r.op ? rule_width(rule, r.op) : 0;
+	const struct setting_origin *strong = s->origins.at[0];
+	struct reader *r = &s->m->reader;
 
-	r.weak = weak;
-	r.is_declared = !rule;
-	r.reach = REACH_EQUAL;
-	if (strong_width != weak_width)
-		r.reach = strong_width < weak_width ? REACH_NARROWER : REACH_WIDER;
-	r.row->check_replacement(&r);
-}
+	json_foreach (direction, weak->place.at) {
+		const struct json *own = json_get(strong->value, json_key(direction));
+		const struct vec kept = policy_header_names(r->a, own);
+		const struct vec lost =
+			policy_header_names(r->a, policy_headers_without(r->a, direction, &kept));
 
-bool guards_are_lifted_by(const struct json *value)
-{
-	return !json_first(value) ||
-	       (list_admits_all(json_get(value, "allow")) && !guards_are_in_ranges(value));
-}
-
-/* Compares the strongest source of a setting with each weaker one. */
-static void setting_check(
-	struct model *m, const struct model_operation *op, const struct setting_row *row)
-{
-	const struct vec origins = setting_origins(m, op, row);
-
-	if (origins.n == 0)
-		return;
-	const struct replacement r = { m, op, row, .strong = origins.at[0] };
-
-	vec_foreach (const struct setting_origin *, origin, &origins) {
-		if (guards_are_lifted_by(origin->place.at))
-			return;
-		if (origin != r.strong && !origin->value)
-			replacement_check(r, origin->place, origin->rule);
+		if (lost.n > 0 && (!own || kept.n > 0) &&
+			!reader_has_reported_at(r, "GuardDropped", json_key(direction)))
+			loss_warn(s, place_member(r, weak->place, direction), lost.at[0]);
 	}
-	/* An operation's own extension has already replaced the declared guards. */
-	if (op && !json_get(op->place.at, row->name) && guards_are_declared(&m->reader, op, row))
-		replacement_check(r, row->find_declared_guards(&m->reader, op), NULL);
 }
 
-/* Checks each setting with guards, for an operation or, if op is NULL, for the document's root. */
-static void level_check(struct model *m, const struct model_operation *op)
+static void list_compare(const struct sources *s, const struct setting_origin *weak)
+{
+	const struct setting_origin *strong = s->origins.at[0];
+	const char *lost = json_str(list_find_lacking(weak->place.at, strong->value));
+
+	if (s->guard->flags & GUARD_IS_SCOPE)
+		scope_refuse(s, weak->place, weak->rule, lost);
+	else if (lost && (!s->op || reach_by_width(s, strong->rule, weak->rule) == REACH_WIDER))
+		loss_warn(s, weak->place, lost);
+}
+
+/* Compares the strongest source with each weaker one, up to the first empty value. */
+static void values_check(const struct sources *s)
+{
+	const struct model_operation *op = s->op;
+
+	vec_foreach (const struct setting_origin *, o, &s->origins) {
+		if (!json_first(o->place.at))
+			return;
+		if (o_i == 0 || o->value)
+			continue;
+		if (!(s->guard->flags & GUARD_OF_HEADER))
+			list_compare(s, o);
+		else if (!op) /* a rule that adds headers by name drops no others */
+			headers_compare(s, o);
+	}
+	/* An operation's own extension has already replaced the declared scopes. */
+	if (!op || !(s->guard->flags & GUARD_IS_SCOPE) || json_get(op->place.at, s->row->name))
+		return;
+	const struct place declared = declared_scopes_find(&s->m->reader, op);
+
+	if (declared.at)
+		scope_refuse(s, declared, NULL, security_scope_lacking(op, op->required_scopes));
+}
+
+/* ---- all guards ---- */
+
+static bool guard_has_sources(const struct guard *g)
+{
+	return g->entries || g->flags & (GUARD_IS_SCOPE | GUARD_OF_RATE | GUARD_OF_HEADER);
+}
+
+static void level_check(struct sources s, const struct model_operation *op)
 {
 	const enum extension_level level = op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT;
 
-	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
-		row++) {
-		if (!row->check_replacement || !(row->levels & (1U << level)))
+	if (!(s.row->levels & 1U << level) || (op && (op->rules.n == 0 || op->is_hidden)))
+		return;
+	s.op = op;
+	s.origins = setting_origins(s.m, op, s.row);
+	if (s.origins.n == 0 ||
+		(s.row->levels & SETTING_NEEDS_CREDENTIALS && !security_is_required(s.m, op)))
+		return;
+	if (s.guard->entries)
+		entries_check(&s);
+	else
+		values_check(&s);
+}
+
+/* Checks one operation or, if `only` is NULL, the whole model. */
+static void guards_check(struct model *m, const struct model_operation *only)
+{
+	const struct guard *g;
+
+	if (m->reader.diagnostics->errors > 0)
+		return;
+	for (size_t i = 0; (g = guard_at(i)); i++) {
+		if (!guard_has_sources(g))
 			continue;
-		/* A rule that adds entries by name drops no others. */
-		if (op && row->merge == MERGE_BY_NAME)
-			continue;
-		if (!(row->levels & SETTING_NEEDS_CREDENTIALS) || security_is_required(m, op))
-			setting_check(m, op, row);
+		const struct sources s = { m, .guard = g,
+			.row = setting_row_of_field(m, g->field) };
+
+		level_check(s, only);
+		for (size_t k = 0; !only && k < m->paths.n; k++) {
+			const struct model_path *p = m->paths.at[k];
+
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				level_check(s, op);
+		}
 	}
 }
 
-void guards_check_sources(struct model *m)
+void sources_check(struct model *m)
 {
-	if (m->reader.diagnostics->errors > 0)
-		return;
-	level_check(m, NULL);
-	vec_foreach (const struct model_path *, p, &m->paths)
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (op->rules.n > 0 && !op->is_hidden)
-				level_check(m, op);
+	guards_check(m, NULL);
+}
+
+void sources_check_operation(struct model *m, const struct model_operation *op)
+{
+	guards_check(m, op);
 }

@@ -7,7 +7,6 @@
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
 #include "compiler/setting/sign_in.h"
-#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/http/header_rules.h"
@@ -19,6 +18,56 @@
 static const char *named(const struct guard_pair *p, const char *kind, const char *name)
 {
 	return arena_printf(p->lax_model->reader.a, "the %s \"%.100s\"", kind, name);
+}
+
+/* Names the first entry of this kind that `lax` lacks, or returns NULL. */
+static const char *entry_lacking(const struct guard_pair *p, const struct entry_kind *kind)
+{
+	struct arena *a = p->lax_model->reader.a;
+	const struct vec lost = kind->list_lost(a, kind, &p->strict->contract, &p->lax->contract);
+
+	return lost.n > 0 ? entry_describe(a, kind, lost.at[0]) : NULL;
+}
+
+/* ---- the values that restrict ---- */
+
+static bool value_is_false(const struct json *value)
+{
+	return json_is_bool(value) && !json_is_true(value);
+}
+
+static bool value_is_set(const struct json *value)
+{
+	return setting_has_entries(value) && !json_is_null(value) && !value_is_false(value);
+}
+
+/* An entry of OpenAPI's `security` names a scheme even if it lists no scopes. */
+static bool value_names_scheme(const struct json *value)
+{
+	json_foreach (entry, value)
+		if (json_first(entry))
+			return true;
+	return value_is_set(value);
+}
+
+static bool value_allows_some(const struct json *value)
+{
+	return value_is_set(value) && !entries_of_allow.is_lifted(value);
+}
+
+static bool value_denies_some(const struct json *value)
+{
+	return json_first(json_get(value, "deny")) != NULL;
+}
+
+static bool value_takes_claims(const struct json *value)
+{
+	return json_first(json_path(value, "request", "fromClaims", NULL)) != NULL;
+}
+
+static bool value_removes_headers(const struct json *value)
+{
+	return json_first(json_path(value, "request", "remove", NULL)) != NULL;
 }
 
 /* ---- who may call ---- */
@@ -133,13 +182,7 @@ static const char *further_credentials_lacking(const struct guard_pair *p)
 
 static const char *claim_lacking(const struct guard_pair *p)
 {
-	const struct claim_rules *needed = &p->strict->contract.claims;
-
-	for (size_t i = 0; p->lax->secured && i < needed->n; i++)
-		if (!claim_rules_imply(
-			    &p->lax->contract.claims, &(struct claim_rules){ &needed->at[i], 1 }))
-			return named(p, "claim", needed->at[i].name);
-	return NULL;
+	return p->lax->secured ? entry_lacking(p, &entries_of_claims) : NULL;
 }
 
 static bool cookie_is_read(struct model *m, const struct model_operation *op)
@@ -187,12 +230,14 @@ static const char *source_ranges_lacking(const struct guard_pair *p)
 	return "the source ranges";
 }
 
-static const char *own_ranges_lacking(const struct guard_pair *p)
+static const char *allow_lacking(const struct guard_pair *p)
 {
-	if (source_ranges_contain(
-		    p->strict->contract.source_ranges, p->lax->contract.source_ranges))
-		return NULL;
-	return "the source ranges";
+	return entry_lacking(p, &entries_of_allow);
+}
+
+static const char *deny_lacking(const struct guard_pair *p)
+{
+	return entry_lacking(p, &entries_of_deny);
 }
 
 static const char *fixed_response_lacking(const struct guard_pair *p)
@@ -291,41 +336,35 @@ static const char *tier_lacking(const struct guard_pair *p)
 	return named(p, "throttling tier", tier);
 }
 
-/* Compares one kind of rules for request headers, if a rule changes those of either operation. */
-static const char *header_lacking(const struct guard_pair *p, unsigned int kind)
+/* Request headers are compared only if a rule changes those of either operation. */
+static bool headers_are_compared(const struct guard_pair *p)
 {
-	const struct header_rules *all = p->strict->contract.traffic->request_headers;
-
-	if (!all || (!headers_are_changed_by_rule(p->strict_model, p->strict) &&
-			    !headers_are_changed_by_rule(p->lax_model, p->lax)))
-		return NULL;
-	struct header_rules needed = *all;
-
-	if (kind != GUARD_OF_CLAIM_HEADER)
-		needed.n_from_claims = 0;
-	if (kind != GUARD_OF_REMOVED_HEADER)
-		needed.remove.n = 0;
-	if (kind != GUARD_OF_HEADER)
-		needed.n_set = needed.n_from_request = 0;
-	const char *name =
-		header_rules_find_lacking(&needed, p->lax->contract.traffic->request_headers);
-
-	return name ? named(p, "rule for the request header", name) : NULL;
+	return p->strict->contract.traffic->request_headers &&
+	       (headers_are_changed_by_rule(p->strict_model, p->strict) ||
+		       headers_are_changed_by_rule(p->lax_model, p->lax));
 }
 
 static const char *claim_header_lacking(const struct guard_pair *p)
 {
-	return header_lacking(p, GUARD_OF_CLAIM_HEADER);
+	return headers_are_compared(p) ? entry_lacking(p, &entries_of_claim_headers) : NULL;
 }
 
 static const char *removed_header_lacking(const struct guard_pair *p)
 {
-	return header_lacking(p, GUARD_OF_REMOVED_HEADER);
+	return headers_are_compared(p) ? entry_lacking(p, &entries_of_removed_headers) : NULL;
 }
 
 static const char *other_header_lacking(const struct guard_pair *p)
 {
-	return header_lacking(p, GUARD_OF_HEADER);
+	if (!headers_are_compared(p))
+		return NULL;
+	struct header_rules needed = *p->strict->contract.traffic->request_headers;
+
+	needed.n_from_claims = needed.remove.n = 0;
+	const char *name =
+		header_rules_find_lacking(&needed, p->lax->contract.traffic->request_headers);
+
+	return name ? named(p, "rule for the request header", name) : NULL;
 }
 
 static const char *body_size_lacking(const struct guard_pair *p)
@@ -413,6 +452,7 @@ static const struct guard_advice set_security = { "security", "[NAME]", "[OTHER]
 static const struct guard_advice set_scopes = { "scopes", "[SCOPE]", "[]" };
 static const struct guard_advice set_claims = { "claims", "{NAME: [VALUE]}", "{}" };
 static const struct guard_advice set_ranges = { "sourceRanges", "{allow: [RANGE]}", "{allow: [0.0.0.0/0, \"::/0\"]}" };
+static const struct guard_advice set_denied = { "sourceRanges", "{deny: [RANGE]}", "{deny: []}" };
 static const struct guard_advice set_respond = { "respond", "{status: STATUS}", "{}" };
 static const struct guard_advice set_headers = { "headers", "{request: {…}}", "{request: {}}" };
 static const struct guard_advice set_cors = { "cors", "{allowOrigins: [ORIGIN]}", "{allowOrigins: [ORIGIN], allowCredentials: true}" };
@@ -421,26 +461,38 @@ static const struct guard_advice set_body_size = { "maxBodySize", "SIZE", "LARGE
 static const struct guard_advice set_validation = { "validation", NULL, "{requests: none}" };
 
 static const struct guard guards[] = {
-	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_CLOSES, .field = "hidden", .advice = &set_hidden },
-	{ credentials_lacking, "need no credentials", CREDENTIALS, .field = "open", .binding = "security", .advice = &set_open },
+	{ hiding_lacking, "no longer be hidden", ACCESS | GUARD_CLOSES, .field = "hidden", .advice = &set_hidden,
+	  .restricts = value_is_set },
+	{ credentials_lacking, "need no credentials", CREDENTIALS, .field = "open", .binding = "security", .advice = &set_open,
+	  .restricts = value_is_false },
 	{ credentials_replaced, "accept a sign-in instead of credentials", CREDENTIALS, .field = "signIn", .binding = "security", .advice = &set_sign_in },
-	{ sign_in_lacking, "no longer require a sign-in", ACCESS, .field = "signIn", .advice = &set_sign_in },
+	{ sign_in_lacking, "no longer require a sign-in", ACCESS, .field = "signIn", .advice = &set_sign_in,
+	  .restricts = value_is_set },
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
-	{ named_scope_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
+	{ named_scope_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes,
+	  .key = "x-scope", .restricts = value_is_set },
 	{ scopes_lacking, "lose a required scope", CREDENTIALS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes", .advice = &set_scopes },
-	{ securities_lacking, "accept other credentials", CREDENTIALS, .field = "security", .binding = "security", .advice = &set_security },
-	{ own_ranges_lacking, "admit other addresses", ACCESS, .field = "sourceRanges", .part = "allow", .binding = "sourceRanges", .advice = &set_ranges },
-	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_CLOSES, .field = "respond", .binding = "respond", .advice = &set_respond },
-	{ claim_header_lacking, "lose a rule for a request header", GUARD_OF_CLAIM_HEADER, .field = "headers", .member = "request", .part = "fromClaims", .binding = "headers", .advice = &set_headers },
-	{ removed_header_lacking, "lose a rule for a request header", GUARD_OF_REMOVED_HEADER, .field = "headers", .member = "request", .part = "remove", .binding = "headers", .advice = &set_headers },
+	{ securities_lacking, "accept other credentials", CREDENTIALS, .field = "security", .binding = "security", .advice = &set_security,
+	  .restricts = value_names_scheme },
+	{ allow_lacking, "admit other addresses", ACCESS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_ranges,
+	  .restricts = value_allows_some, .entries = &entries_of_allow },
+	{ deny_lacking, "admit other addresses", ACCESS, .field = "sourceRanges", .binding = "sourceRanges", .advice = &set_denied,
+	  .restricts = value_denies_some, .entries = &entries_of_deny },
+	{ fixed_response_lacking, "lose its fixed response", ACCESS | GUARD_CLOSES, .field = "respond", .binding = "respond", .advice = &set_respond,
+	  .restricts = value_is_set },
+	{ claim_header_lacking, "lose a rule for a request header", GUARD_OF_CLAIM_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers,
+	  .restricts = value_takes_claims, .entries = &entries_of_claim_headers },
+	{ removed_header_lacking, "lose a rule for a request header", GUARD_OF_REMOVED_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers,
+	  .restricts = value_removes_headers, .entries = &entries_of_removed_headers },
 	{ other_header_lacking, "lose a rule for a request header", GUARD_OF_HEADER, .field = "headers", .member = "request", .binding = "headers", .advice = &set_headers },
 	{ scheme_lacking, "accept other credentials", CREDENTIALS | GUARD_IN_SECURITY, .key = "security", .advice = &set_security },
-	{ claim_lacking, "admit callers with other claims", CREDENTIALS, .field = "claims", .advice = &set_claims },
+	{ claim_lacking, "admit callers with other claims", CREDENTIALS | GUARD_IS_CLAIM, .field = "claims", .advice = &set_claims,
+	  .restricts = value_is_set, .entries = &entries_of_claims },
 	{ further_credentials_lacking, "need only a client certificate", CREDENTIALS, .key = "x-wso2-application-security", .binding = "security", .advice = &set_security },
 	{ cookie_origins_lacking, "accept cookies from other origins", ACCESS, .field = "cors", .advice = &set_cors },
 	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
-	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
-	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
+	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook", .restricts = value_is_set },
+	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook", .restricts = value_is_set },
 	{ limit_lacking, "lose a rate limit", GUARD_OF_RATE, .field = "rateLimits", .advice = &set_limits },
 	{ tier_lacking, "lose its throttling tier", .key = "x-wso2-throttling-tier" },
 	{ body_size_lacking, "accept larger bodies", GUARD_OF_INPUT | GUARD_OF_BODY, .field = "maxBodySize", .advice = &set_body_size },
@@ -449,8 +501,8 @@ static const struct guard guards[] = {
 	{ read_only_lacking, "accept read-only properties", GUARD_OF_BODY, .field = "validation", .member = "readOnly" },
 	{ body_schema_lacking, "accept any body", GUARD_OF_INPUT | GUARD_IN_SCHEMA | GUARD_OF_BODY, .field = "validation", .member = "requests", .advice = &set_validation },
 	{ source_ranges_lacking, "admit other addresses", .key = "x-apim-source-ranges" },
-	{ certificate_lacking, "need no client certificate", .key = "x-wso2-mutual-ssl" },
-	{ service_lacking, "lose its authorization service", .key = "x-apim-authorization" },
+	{ certificate_lacking, "need no client certificate", .key = "x-wso2-mutual-ssl", .restricts = value_is_set },
+	{ service_lacking, "lose its authorization service", .key = "x-apim-authorization", .restricts = value_is_set },
 	{ root_limit_lacking, "lose a rate limit", .key = "x-apim-rate-limits" },
 };
 /* clang-format on */
@@ -458,6 +510,36 @@ static const struct guard guards[] = {
 const struct guard *guard_at(size_t i)
 {
 	return i < ARRAY_LEN(guards) ? &guards[i] : NULL;
+}
+
+static bool guard_is_of_setting(const struct guard *g, const struct setting_row *row)
+{
+	return (g->field && str_eq(g->field, row->field)) || str_eq(g->key, row->name);
+}
+
+bool setting_is_guard(const struct setting_row *row, const struct json *value)
+{
+	for (const struct guard *g = guards; g < guards + ARRAY_LEN(guards); g++)
+		if (g->restricts && guard_is_of_setting(g, row) && g->restricts(value))
+			return true;
+	return false;
+}
+
+bool setting_lists_guards(const struct setting_row *row)
+{
+	for (const struct guard *g = guards; g < guards + ARRAY_LEN(guards); g++)
+		if ((g->entries || g->flags & (GUARD_IS_SCOPE | GUARD_OF_RATE)) &&
+			str_eq(g->field, row->field))
+			return true;
+	return false;
+}
+
+bool setting_lifts_entries(const struct setting_row *row, const struct json *value)
+{
+	for (const struct guard *g = guards; g < guards + ARRAY_LEN(guards); g++)
+		if (g->entries && guard_is_of_setting(g, row) && g->entries->is_lifted(value))
+			return true;
+	return false;
 }
 
 const char *guard_lifting_line(struct arena *a, const char *field)
@@ -485,37 +567,4 @@ const struct guard *guard_next_weakened(const struct guard_pair *pair, const str
 const struct guard *guard_find_weakened(const struct guard_pair *pair)
 {
 	return guard_next_weakened(pair, NULL);
-}
-
-const struct model_rule *guard_find_rule(
-	const struct model_operation *op, const char *field, const char *member)
-{
-	const struct model_rule *last = NULL;
-
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (field && json_path(rule->place.at, field, member, NULL) &&
-			setting_rule_rank(op, rule, field) == RULE_IN_ORDER)
-			last = rule;
-	return last;
-}
-
-/* Returns the field's value if the rule that decides it matches only this operation, or NULL. It
- * counts the matches, because a gateway gets every `match` as a list of routes. */
-static const struct json *value_set_alone(
-	const struct model_operation *op, const char *field, const char *member)
-{
-	const struct model_rule *rule = guard_find_rule(op, field, member);
-
-	if (!rule || rule->is_for_all || rule->operations.n > 1 + op->twins.n)
-		return NULL;
-	return json_get(rule->place.at, field);
-}
-
-bool guard_is_set_alone(const struct model_operation *op, const char *field, const char *member)
-{
-	if (value_set_alone(op, field, member))
-		return true;
-	return str_eq(field, "security") &&
-	       (json_is_true(value_set_alone(op, "open", NULL)) ||
-		       json_is_true(value_set_alone(op, "signIn", NULL)));
 }

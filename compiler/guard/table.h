@@ -1,9 +1,11 @@
-/* The table of guards, which decides whether one operation is less protected than another
- * (ADR 169). A guard is a setting that restricts who may call an operation, or what may be sent. */
+/* The table of guards (ADR 169). A guard is a setting that restricts who may call an operation, or
+ * what may be sent. The table says which values are guards, and whether one operation is less
+ * protected than another. */
 #ifndef COMPILER_GUARD_TABLE_H
 #define COMPILER_GUARD_TABLE_H
 
-#include "compiler/openapi/model.h"
+#include "compiler/guard/entry.h"
+#include "compiler/setting/row.h"
 
 /* Two operations of complete models. The table looks for guards of `strict` that `lax` lacks. */
 struct guard_pair {
@@ -31,6 +33,7 @@ enum guard_flag {
 	GUARD_OF_HEADER = 1 << 9, /* any other rule for a request header */
 	GUARD_OF_RATE = 1 << 10,
 	GUARD_OF_INPUT = 1 << 11, /* it limits the request's body */
+	GUARD_IS_CLAIM = 1 << 12,
 };
 
 /* How a route keeps a guard, or drops it on purpose. */
@@ -47,9 +50,12 @@ struct guard {
 	unsigned int flags;
 	const char *field;  /* the field of a rule that sets the guard, or NULL */
 	const char *member; /* of that field, or NULL if the field applies as a whole */
-	const char *part;   /* a value with entries lifts the guard only if it has this one; may be
-			       NULL */
-	const char *key;    /* if there is no field: the operation's key in the document */
+	const char *key;    /* the key in a document, if it is not the extension of that field */
+	/* Returns whether a value of the field or key keeps callers or their headers from the
+	 * backend. It is an error if such a value is misspelt, is misplaced, or misses some of the
+	 * calls of its rule. May be NULL. */
+	bool (*restricts)(const struct json *value);
+	const struct entry_kind *entries; /* NULL if the guard is kept or lifted as a whole */
 	/* The field of a rule that makes the guard hold even where the path is the author's choice,
 	 * as with a documented operation's backendPath or a rollback. May be NULL. */
 	const char *binding;
@@ -60,6 +66,15 @@ struct guard {
 /* Returns row i of the table, or NULL after the last. */
 const struct guard *guard_at(size_t i);
 
+/* Returns whether this value of the setting is a guard. See guard.restricts. */
+bool setting_is_guard(const struct setting_row *row, const struct json *value);
+
+/* Returns whether a value of the setting can hold several guards, such as scopes or claims. */
+bool setting_lists_guards(const struct setting_row *row);
+
+/* Returns whether the value lifts entries of the setting on purpose, as `claims: {}` does. */
+bool setting_lifts_entries(const struct setting_row *row, const struct json *value);
+
 /* Returns the field with the value that lifts its guard, such as "scopes: []". */
 const char *guard_lifting_line(struct arena *a, const char *field);
 
@@ -69,14 +84,5 @@ const struct guard *guard_find_weakened(const struct guard_pair *pair);
 /* Works like guard_find_weakened, but continues after `previous` unless that is NULL. */
 const struct guard *guard_next_weakened(
 	const struct guard_pair *pair, const struct guard *previous);
-
-/* Returns the operation's last rule that sets the field, or its member if that is not NULL. Returns
- * NULL if there is no such rule. */
-const struct model_rule *guard_find_rule(
-	const struct model_operation *op, const char *field, const char *member);
-
-/* Returns whether a rule for this operation alone decides the field, which may be NULL. For
- * `security`, a rule that opens the operation or requires a sign-in counts, too. */
-bool guard_is_set_alone(const struct model_operation *op, const char *field, const char *member);
 
 #endif

@@ -116,6 +116,44 @@ static struct vec withheld_find(
 	return withheld;
 }
 
+static void filled_headers_add(struct arena *a, const struct answer_header *filled, size_t n,
+	const struct model_operation *op, struct vec *names)
+{
+	for (const struct answer_header *h = filled; h < filled + n; h++)
+		/* No caller can send a header that is reserved for the gateway. */
+		if (!header_rules_name(op->contract.traffic->request_headers, span_of(h->name)) &&
+			!header_rule_name_error(h->name, HEADER_SET_IN_REQUEST))
+			name_add(a, names, h->name);
+}
+
+/* Adds the headers that the wider operations of `below` fill, and that `op` does not name. `seen`
+ * ends the search at aliases, each of which is wider than the other. */
+static void wider_headers_add(struct arena *a, const struct model_operation *below,
+	const struct model_operation *op, struct map *seen, struct vec *names)
+{
+	if (!below->header_sources)
+		return;
+	vec_foreach (struct model_operation *, wide, below->header_sources) {
+		const struct header_rules *rules = wide->contract.traffic->request_headers;
+		const uintptr_t key = (uintptr_t)wide;
+
+		if (map_get(seen, MAP_KEY(key)))
+			continue;
+		map_set(a, seen, MAP_KEY(key), wide);
+		if (rules && rules->n_set > 0)
+			filled_headers_add(a, rules->set, rules->n_set, op, names);
+		if (rules && rules->n_from_request > 0)
+			filled_headers_add(
+				a, rules->from_request, rules->n_from_request, op, names);
+		wider_headers_add(a, wide, op, seen, names);
+	}
+}
+
+void trusted_headers_add_wider(struct arena *a, const struct model_operation *op, struct vec *names)
+{
+	wider_headers_add(a, op, op, &(struct map){ 0 }, names);
+}
+
 /* Gives the operation its own copy of the request headers, with these names withheld. */
 static void operation_withhold(struct arena *a, struct model_operation *op, const struct vec *names)
 {
@@ -139,17 +177,18 @@ static void model_withhold(struct reader *whole, const struct model *m, const st
 			vec_foreach (const char *, name, unmatched)
 				if (!header_rules_set(op->contract.traffic->request_headers, name))
 					name_add(whole->a, &names, name);
+			trusted_headers_add_wider(whole->a, op, &names);
 			if (names.n > HEADER_RULES_MAX_WITHHELD)
 				reader_refuse(whole, "LimitExceeded",
-					(struct place){ .path = "fromClaims" },
-					"one backend gets more than %d different headers from claims; use fewer",
+					(struct place){ .path = "headers" },
+					"one backend gets more than %d different headers from claims and wider routes; use fewer",
 					HEADER_RULES_MAX_WITHHELD);
 			else if (names.n > 0)
 				operation_withhold(whole->a, op, &names);
 		}
 }
 
-void claim_headers_withhold(struct reader *whole, const struct vec *models)
+void trusted_headers_withhold(struct reader *whole, const struct vec *models)
 {
 	const struct vec unmatched = unmatched_collect(whole->a, models);
 	struct map backends = { 0 };

@@ -4,14 +4,21 @@
  * gateway withholds that header from the backend's other operations, unless they set it, too.
  * A hidden or mocked operation counts, because the backend still trusts the header.
  * A rule that matches nothing counts for all backends, because its operation's is unknown.
- * APIs without request headers in rules keep their calls, even if their documents differ. */
+ * APIs without request headers in rules keep their calls, even if their documents differ.
+ *
+ * A header that a route fills in another way is withheld from the narrower ones at its backend,
+ * unless they lift the route's headers. They do not get its value, which may be a password. */
 #ifndef COMPILER_GUARD_TRUSTED_HEADERS_H
 #define COMPILER_GUARD_TRUSTED_HEADERS_H
 
 #include "compiler/openapi/model.h"
 
-/* Sets `withheld` in the request headers of the operations of all models (struct model *). The
- * TargetEndpoints must be resolved. */
-void claim_headers_withhold(struct reader *whole, const struct vec *models);
+/* Sets `withheld` in the request headers of the operations of all models (struct model *). Call it
+ * after routes_check and rivals_find, which relate the operations. */
+void trusted_headers_withhold(struct reader *whole, const struct vec *models);
+
+/* Adds the headers (const char *) that are withheld from the operation because of wider ones. */
+void trusted_headers_add_wider(
+	struct arena *a, const struct model_operation *op, struct vec *names);
 
 #endif

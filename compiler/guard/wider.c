@@ -1,6 +1,7 @@
 #include "compiler/guard/wider.h"
 
-#include "compiler/guard/pair.h"
+#include "compiler/guard/advice.h"
+#include "compiler/guard/rules.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
@@ -49,9 +50,21 @@ static const struct model_operation *taker_find(
 		s->m, p->path, method == METHOD_HEAD && p->path->is_route ? METHOD_GET : method);
 }
 
+/* Returns whether `op`, of the third path, is itself compared with the wide one. A closed path
+ * needs no guards, and neither does one whose calls in common with it all go to the narrow path. */
+static bool path_stands_in(const struct search *s, const struct indexed_path *third,
+	const struct model_operation *op, const struct indexed_path *narrow,
+	const struct indexed_path *wide)
+{
+	if (operation_is_closed(op) && !operation_is_in_maintenance(op))
+		return false;
+	return !template_covers(narrow->template,
+		templates_intersect(s->m->reader.a, wide->template, third->template));
+}
+
 /* Returns whether a third path takes all calls of the pair away from it, or lies between the two at
- * their backend, so that an exception holds for the routes below it. Clears pair->is_next if a path
- * of another backend lies between them. */
+ * their backend, so that an exception holds for the routes below it. Otherwise it notes in the
+ * pair what lies between them. */
 static bool pair_is_intercepted(const struct search *s, const struct indexed_path *narrow,
 	const struct indexed_path *wide, struct wider_pair *pair)
 {
@@ -67,11 +80,14 @@ static bool pair_is_intercepted(const struct search *s, const struct indexed_pat
 			continue;
 		if (route_template_precedes(third->template, narrow->template))
 			return true;
+		pair->is_next = false;
+		if (!path_stands_in(s, third, op, narrow, wide))
+			continue;
 		if (route_template_precedes(narrow->template, third->template) &&
 			operations_share_backend(s->m, op, pair->narrow) &&
 			operations_share_backend(s->m, op, pair->wide))
 			return true;
-		pair->is_next = false;
+		pair->needs_same_backend = true;
 	}
 	return false;
 }
@@ -93,11 +109,12 @@ static void operation_add(struct search *s, const struct indexed_path *own,
 			.is_next = op->method != METHOD_HEAD &&
 				   (!general || op->method == METHOD_QUERY) };
 
+		pair.needs_same_backend = !pair.is_next;
 		if (!pair.wide || (!op->route && !operation_takes_undocumented(pair.wide)))
 			continue;
 		pair.common = templates_intersect(s->m->reader.a, wide->template, own->template);
 		if (!pair_is_intercepted(s, own, wide, &pair) &&
-			(pair.is_next || !op->route ||
+			(!pair.needs_same_backend || !op->route ||
 				operations_share_backend(s->m, op, pair.wide)))
 			pair_add(s, pair);
 	}

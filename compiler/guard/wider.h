@@ -10,9 +10,10 @@ struct wider_pair {
 	const struct model_operation *narrow; /* it may be hidden */
 	const struct model_operation *wide;   /* it may be hidden, or removed by an overlay */
 	const char *common;		      /* a template for those calls, in lower case */
-	/* No path lies between the two. Otherwise only paths of other backends do, whose exceptions
-	 * say nothing about this one. */
-	bool is_next;
+	bool is_next;			      /* no path lies between the two */
+	/* A path of another backend lies between them, whose exceptions say nothing about this one.
+	 */
+	bool needs_same_backend;
 };
 
 /* Returns a struct wider_pair * for each method of a route and each of those wider paths. */

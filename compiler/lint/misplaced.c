@@ -48,7 +48,7 @@ bool misplaced_report(struct reader *r, struct place p)
 
 	if (!member_is_setting(p.at))
 		return false;
-	const bool is_guard = extension_restricts(p.at);
+	const bool is_guard = extension_restricts(key, p.at);
 
 	if (is_guard || !reader_has_reported_at(r, "ExtensionIgnored", key))
 		field_report_ignored(r, "ExtensionIgnored", p, is_guard,
@@ -92,7 +92,7 @@ void misplaced_check_fields(struct model *m, struct place p)
 
 		if (remedy)
 			field_report_ignored(&m->reader, "UnknownField",
-				place_member(&m->reader, p, v), extension_restricts(v),
+				place_member(&m->reader, p, v), extension_restricts(key, v),
 				arena_printf(m->reader.a,
 					"is a field of the API's manifest, and is ignored in a document; %s",
 					remedy));

@@ -1,6 +1,6 @@
 #include "compiler/lint/obstacle.h"
 
-#include "compiler/guard/table.h"
+#include "compiler/guard/rules.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
@@ -39,13 +39,6 @@ const char *obstacle_find(const struct rule_use *use)
 	if (use->row->merge == MERGE_MEMBERS && !json_first(use->value))
 		return "its members apply one by one, and it has none; set each member that should differ";
 	return use->row->find_obstacle ? use->row->find_obstacle(use) : NULL;
-}
-
-bool operation_is_in_maintenance(const struct model_operation *op)
-{
-	const struct model_rule *rule = guard_find_rule(op, "respond", NULL);
-
-	return op->contract.fixed_response && rule && rule->is_for_all;
 }
 
 /* Returns whether a check asks `op` to repeat the guards of `other`, or to state an exception. That

@@ -18,10 +18,6 @@ struct rule_use {
 /* Looks for the obstacles of all settings, and for those of the setting's row. */
 const char *obstacle_find(const struct rule_use *use);
 
-/* Returns whether a rule for "*" gives the operation a fixed response. That usually announces
- * maintenance, after which the other settings apply again. */
-bool operation_is_in_maintenance(const struct model_operation *op);
-
 /* The rows of single settings name these functions. */
 const char *obstacle_of_backend_setting(const struct rule_use *use);
 const char *obstacle_of_cache(const struct rule_use *use);

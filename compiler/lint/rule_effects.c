@@ -2,7 +2,9 @@
  * rules, in the same order. The settings of a route count as a rule. */
 #include "compiler/lint/rule_effects.h"
 
+#include "compiler/guard/rules.h"
 #include "compiler/guard/sources.h"
+#include "compiler/guard/table.h"
 #include "compiler/lint/obstacle.h"
 #include "compiler/openapi/template.h"
 #include "lib/base/arena.h"
@@ -164,9 +166,8 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 		return true;
 	}
 	/* An empty value is the way to drop a guard on purpose, even before a later rule. */
-	if ((c->row->levels & SETTING_HAS_GUARDS) && c->row->merge != MERGE_BY_NAME &&
-		value_is_empty(use.value) &&
-		(use.replaces_value || guards_are_declared(&use.m->reader, use.op, c->row)))
+	if (setting_lists_guards(c->row) && c->row->merge != MERGE_BY_NAME &&
+		value_is_empty(use.value) && use.replaces_value)
 		return false;
 	const struct json *remainder = own->value;
 	const char *obstacle = remainder ? obstacle_find(&use) : NULL;
@@ -175,7 +176,8 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 		fate->obstacle = fate->obstacle ? fate->obstacle : obstacle;
 		return true;
 	}
-	if (remainder == use.value)
+	/* A later rule restates the entries that are not meant to be lifted. */
+	if (remainder == use.value || setting_lifts_entries(c->row, use.value))
 		return false;
 	outcome_add(c->a, &fate->outcomes, (struct outcome){ remainder, s->merged });
 	fate->winner = fate->winner ? fate->winner : winner_find(s, own);
@@ -253,15 +255,15 @@ static bool rule_is_wider(const struct model_rule *x, const struct model_rule *y
 	return rule_covers(x, y) && !rule_covers(y, x);
 }
 
-/* Returns whether a wider rule replaces a guard that has no parts, such as `hidden`. guards.c
- * judges the other guards. */
+/* Returns whether a wider rule replaces a guard that has no parts, such as `hidden`.
+ * guard/sources.c judges the other guards. */
 static bool guard_is_overrun(
 	const struct row_check *c, const struct model_rule *rule, const struct model_rule *winner)
 {
 	const struct setting_row *row = c->row;
 
-	return row->restricts && !row->check_replacement &&
-	       row->restricts(json_get(rule->place.at, row->field)) && !winner->is_route &&
+	return !setting_lists_guards(row) &&
+	       setting_is_guard(row, json_get(rule->place.at, row->field)) && !winner->is_route &&
 	       rule_is_wider(winner, rule);
 }
 
@@ -279,14 +281,6 @@ static void guard_refuse(
 			operation_refuse(m, op);
 }
 
-/* Such a value has its effect even if a later rule replaces it. */
-static bool value_lifts_declared_guard(struct model *m, const struct model_operation *op,
-	const struct setting_row *row, const struct json *value)
-{
-	return row->restricts && row->check_replacement && guards_are_lifted_by(value) &&
-	       (json_get(op->place.at, row->name) || guards_are_declared(&m->reader, op, row));
-}
-
 /* Checks the row's setting in rule i. */
 static void setting_check(struct row_check *c, size_t i)
 {
@@ -301,7 +295,7 @@ static void setting_check(struct row_check *c, size_t i)
 		const struct model_rule *rule = rule_at(m, i);
 
 		vec_foreach (const struct model_operation *, op, &rule->operations)
-			if (value_lifts_declared_guard(m, op, c->row, p.at) ||
+			if (value_lifts_declared_scopes(m, op, c->row, p.at) ||
 				!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
 					&fate))
 				return;

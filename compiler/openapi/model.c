@@ -131,7 +131,7 @@ bool operation_has_rule(const struct model_operation *op, const struct model_rul
 	return false;
 }
 
-/* The checks change nothing but the refusals, and so pass operations around as constants. */
+/* The checks change nothing but their results, and so pass operations around as constants. */
 static struct model_operation *writable(const struct model_operation *op)
 {
 	return (struct model_operation *)(uintptr_t)op;
@@ -159,6 +159,14 @@ void operation_refuse_part(struct model *m, const struct model_operation *op, co
 
 	m->n_refused++;
 	vec_add(a, &writable(op)->refused_templates, arena_dup(a, template));
+}
+
+void operation_add_header_source(
+	struct model *m, const struct model_operation *op, const struct model_operation *wider)
+{
+	if (!op->header_sources)
+		writable(op)->header_sources = arena_alloc(m->reader.a, sizeof(struct vec));
+	vec_add(m->reader.a, op->header_sources, writable(wider));
 }
 
 void model_refuse_all(struct model *m)

@@ -69,6 +69,8 @@ struct model_security {
 	bool is_refused;   /* as for operation_refuse, for each operation with this list */
 	bool is_copy;	   /* setting/access.c made it for one operation */
 	bool is_bound; /* the document's schemes restrict the listed Securities: see binding.h */
+	/* Bit i is set if no scheme binds the API's Security i, and this list keeps it out. */
+	uint16_t unbound;
 	/* The operation whose scopes apply to all names, so that an API key alone is not enough. */
 	const struct model_operation *scoped_operation;
 	struct vec names;  /* struct model_name * */
@@ -195,6 +197,8 @@ struct model_operation {
 	const struct model_operation *stricter;
 	struct model *stricter_model;
 	struct vec refused_templates; /* const char *: see operation_refuse_part */
+	/* The wider operations at its backend (see guard/trusted_headers.h), or NULL. */
+	struct vec *header_sources;
 };
 
 static inline bool operation_takes_undocumented(const struct model_operation *op)
@@ -304,6 +308,9 @@ void operation_refuse_for(struct model *m, const struct model_operation *op,
 
 /* Works like operation_refuse for the calls that match a narrower template. */
 void operation_refuse_part(struct model *m, const struct model_operation *op, const char *template);
+
+void operation_add_header_source(
+	struct model *m, const struct model_operation *op, const struct model_operation *wider);
 
 /* Calls operation_refuse for each operation and route. */
 void model_refuse_all(struct model *m);

@@ -9,7 +9,6 @@ struct line_writer;
 struct merged;
 struct model_policy;
 struct policy_subject;
-struct replacement;
 struct rule_use;
 struct setting_origin;
 
@@ -21,32 +20,30 @@ enum extension_level {
 
 /* Flags for setting_row.levels, above the three bits of enum extension_level. */
 enum {
-	/* Each entry of the value protects the API: see guard/sources.h. */
-	SETTING_HAS_GUARDS = 1 << 3,
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
-	SETTING_IN_POLICY = 1 << 4,
+	SETTING_IN_POLICY = 1 << 3,
 	/* The value is a list of object names. See API_POLICY_PREFIX. */
-	SETTING_NAMES_OBJECTS = 1 << 5,
+	SETTING_NAMES_OBJECTS = 1 << 4,
 	/* as_field removes unknown members, so a merged value is read as strictly as a field. */
-	SETTING_MERGES_TO_FIELD = 1 << 6,
+	SETTING_MERGES_TO_FIELD = 1 << 5,
 	/* The setting matters even for a hidden operation, because it locates that operation at the
 	 * backend, where other calls must not reach it. */
-	SETTING_APPLIES_IF_HIDDEN = 1 << 7,
+	SETTING_APPLIES_IF_HIDDEN = 1 << 6,
 	/* The value is checked against a caller's credentials, so an open route cannot have it. */
-	SETTING_NEEDS_CREDENTIALS = 1 << 8,
+	SETTING_NEEDS_CREDENTIALS = 1 << 7,
 	/* Each value may admit further callers, so a rule for a tag or a prefix cannot have it. */
-	SETTING_OPENS = 1 << 9,
-	SETTING_OPENS_IF_TRUE = 1 << 10, /* the same, but only for the value true */
+	SETTING_OPENS = 1 << 8,
+	SETTING_OPENS_IF_TRUE = 1 << 9, /* the same, but only for the value true */
 	/* The setting keeps all calls from the backend, so a rule for "*" beats a route's value. */
-	SETTING_CLOSES = 1 << 11,
-	SETTING_FOR_ONE_PATH = 1 << 12, /* no value fits the operations of several paths */
-	SETTING_NOT_IN_ROUTE = 1 << 13, /* although a rule may have the field */
+	SETTING_CLOSES = 1 << 10,
+	SETTING_FOR_ONE_PATH = 1 << 11, /* no value fits the operations of several paths */
+	SETTING_NOT_IN_ROUTE = 1 << 12, /* although a rule may have the field */
 	/* The audit of `apictl explain` lists the setting in its column `traffic`. */
-	SETTING_OF_TRAFFIC = 1 << 14,
+	SETTING_OF_TRAFFIC = 1 << 13,
 	/* A rule for a prefix does not replace a route's value. The reader runs for both, and a
 	 * caller must satisfy both. */
-	SETTING_JOINS_ROUTE = 1 << 15,
+	SETTING_JOINS_ROUTE = 1 << 14,
 };
 
 /* How two sources of a setting are combined. */
@@ -142,17 +139,6 @@ struct setting_row {
 	/* Removes a policy's default from an operation whose backend has its own value. */
 	void (*yield_to_backend)(
 		struct contract_operation *op, const struct contract_endpoint *backend);
-
-	/* ---- lost guards (guard/sources.h) ---- */
-
-	/* Returns whether the value keeps callers or their headers from the backend. It is an error
-	 * if such a value is misspelt, is misplaced, or misses some of the calls of its rule. */
-	bool (*restricts)(const struct json *value);
-	/* For a row with SETTING_HAS_GUARDS: reports what a replaced source loses. */
-	void (*check_replacement)(const struct replacement *r);
-	/* Returns a source for the guards that an operation declares outside the extension. Its
-	 * value is NULL if there are none. */
-	struct place (*find_declared_guards)(struct reader *r, const struct model_operation *op);
 
 	/* ---- rules without an effect ---- */
 

@@ -45,11 +45,6 @@ bool setting_is_on(const struct model *m, const struct setting_row *row)
 	return *(const bool *)((const char *)&m->contract + row->flag);
 }
 
-bool setting_is_guard(const struct setting_row *row, const struct json *value)
-{
-	return row->restricts && row->restricts(value);
-}
-
 /* ---- the API's own sources ---- */
 
 /* Returns the part of `weak` that is not overridden by `strong`, which has a higher precedence.
@@ -279,6 +274,14 @@ const struct setting_row *setting_row_get(const struct model *m, const char *nam
 {
 	for (size_t i = 0; i < m->n_settings; i++)
 		if (str_eq(m->settings[i].name, name))
+			return &m->settings[i];
+	abort();
+}
+
+const struct setting_row *setting_row_of_field(const struct model *m, const char *field)
+{
+	for (size_t i = 0; i < m->n_settings; i++)
+		if (str_eq(m->settings[i].field, field))
 			return &m->settings[i];
 	abort();
 }

@@ -23,9 +23,6 @@ void setting_read(const struct setting_row *row, const struct setting *s);
 /* Returns the value of a row's flag. */
 bool setting_is_on(const struct model *m, const struct setting_row *row);
 
-/* Returns whether this value of the setting is a guard. See setting_row.restricts. */
-bool setting_is_guard(const struct setting_row *row, const struct json *value);
-
 /* Returns the number of the operation's rules up to the last one that sets `open`, if that value is
  * true, and otherwise 0. It considers either the rules for "*" or the others. */
 size_t rules_count_to_opener(const struct model_operation *op, bool is_for_all);
@@ -72,6 +69,9 @@ const struct json *setting_own_value(
 
 /* Returns the row of an extension, which must be in the table. */
 const struct setting_row *setting_row_get(const struct model *m, const char *name);
+
+/* Returns the row of a field, which must be in the table. */
+const struct setting_row *setting_row_of_field(const struct model *m, const char *field);
 
 /* Returns the strongest source at the root (op is NULL) or at an operation. Its value is NULL if
  * that level has none. */

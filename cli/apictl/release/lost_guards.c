@@ -4,6 +4,7 @@
 
 #include "compiler/diff/release.h"
 #include "compiler/diff/restored.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/table.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

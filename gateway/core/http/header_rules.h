@@ -37,7 +37,7 @@ struct header_rules {
 	struct answer_header *from_request;
 	size_t n_from_request;
 	struct contract_words remove;
-	/* Only in requests: names that another operation of the backend takes from claims. The
+	/* Only in requests: names that the gateway fills on another operation of the backend. The
 	 * gateway supplies them without a value, so that no check sees the caller's either. */
 	struct contract_words withheld;
 	/* Only in requests: names that an APIPolicy has decided, and hooks cannot change. */

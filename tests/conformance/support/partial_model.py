@@ -12,7 +12,7 @@ Paths and guards are those of route_model.py. All routes and operations have the
 import itertools
 from dataclasses import dataclass
 
-from support.route_model import ALL_METHODS, FIELDS, OFFICE, extent, matches, rank, split
+from support.route_model import ALL_METHODS, FIELDS, OFFICE, extent, matches, rank, split, states
 
 STATUSES = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), ("scope", 403), ("claim", 403))
 
@@ -42,7 +42,7 @@ class Entry:
     def loses(self, guards):
         """Returns whether the operation lacks one of the guards, and its rule does not say so."""
         lost = guards - self.guards
-        return any(FIELDS[guard] not in self.fields for guard in (lost & {"office"} if "open" in self.fields else lost))
+        return any(not states(self.fields, guard) for guard in (lost & {"office"} if "open" in self.fields else lost))
 
 
 def needed_by(entries):

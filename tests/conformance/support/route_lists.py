@@ -22,7 +22,7 @@ import yaml
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import GONE, LOCAL, OFFICE, VALUES, Model, extent, is_below, split
+from support.route_model import ANYWHERE, BANNED, GONE, LOCAL, OFFICE, VALUES, Model, extent, is_below, split
 from support.route_spellings import RESTS, decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE, running
@@ -35,7 +35,6 @@ STUB = {
     "x-wso2-basePath": "/",
     "paths": {},
 }
-ANYWHERE = {"allow": ["0.0.0.0/0", "::/0"]}
 METHODS = ["GET", "POST", "DELETE"]
 GUARDS = [
     {"scopes": ["write"]},
@@ -44,6 +43,15 @@ GUARDS = [
     {"sourceRanges": OFFICE},
     {"hidden": True},
     {"respond": {"status": GONE}},
+]
+# These values name another entry of their field than those of GUARDS, or both entries.
+OTHER_ENTRIES = [
+    {"claims": {"amr": ["mfa"]}},
+    {"claims": {"amr": ["mfa"], "role": ["boss"]}},
+    {"sourceRanges": BANNED},
+    {"sourceRanges": OFFICE | BANNED},
+    {"sourceRanges": OFFICE | {"deny": []}},
+    {"sourceRanges": ANYWHERE | BANNED},
 ]
 EXCEPTIONS = {
     "scopes": [],
@@ -54,7 +62,15 @@ EXCEPTIONS = {
     "respond": {},
 }
 OF_PREFIXES = [{"scopes": ["audit"]}, {"claims": {"role": ["auditor"]}}, GUARDS[0], GUARDS[3]]
-OF_PREFIXES += [GUARDS[3], {"sourceRanges": LOCAL}]
+OF_PREFIXES += [GUARDS[3], {"sourceRanges": LOCAL}, OTHER_ENTRIES[0], OTHER_ENTRIES[2]]
+# The address of a caller who passes these guards.
+SOURCES = {
+    frozenset({"local", "unbanned"}): "127.0.0.1",
+    frozenset({"local", "unbanned", "office"}): "127.0.0.2",
+    frozenset({"local"}): "127.0.0.3",
+    frozenset({"local", "office"}): "127.0.0.4",
+}
+OF_ADDRESS = frozenset().union(*SOURCES)
 FORGED = {"X-User": "root"}
 # The kinds of Model.faults.
 FAULTS = {
@@ -109,6 +125,8 @@ def route_make(chance, second_backend, stated):
     route |= {field: value for field, value in EXCEPTIONS.items() if chance.random() < stated}
     for guard in chance.choices(GUARDS, [4, 2, 2, 4, 1, 1], k=chance.randint(0, 2)):
         route |= guard
+    if chance.random() < 0.25:
+        route |= chance.choice(OTHER_ENTRIES)
     if chance.random() < 0.4:
         route = {field: value for field, value in route.items() if field not in ("scopes", "claims", "security")} | {
             "open": True
@@ -153,6 +171,11 @@ def spec_make(chance, ports, document=()):
             candidates += narrower_make(chance, route)
     if candidates[0]["path"] == "/*" and chance.random() < 0.3:  # Its other methods fall through to "/*".
         candidates.append(candidates[0] | {"path": f"/{chance.choice('ab')}/*", "methods": ["GET"]})
+    if chance.random() < 0.25:  # The narrower route names only some entries of the wider one.
+        wide, narrow = chance.choice([(GUARDS[1], OTHER_ENTRIES[0]), (OTHER_ENTRIES[2], GUARDS[3])])[
+            :: chance.choice([1, -1])
+        ]
+        candidates += [{"path": "/b/*"} | EXCEPTIONS | wide, {"path": "/b/a/*"} | narrow]
     has_chain = chance.random() < 0.1  # of routes that the rule for "/z/*" below selects
     if has_chain:
         candidates += [
@@ -174,7 +197,8 @@ def spec_make(chance, ports, document=()):
     named = chance.choice(routes)
     if chance.random() < 0.3 and [route["path"] for route in routes].count(named["path"]) == 1:
         rules.append(
-            {"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"} | chance.choice(GUARDS[3:])
+            {"match": f"{chance.choice(named.get('methods', METHODS))} {named['path']}"}
+            | chance.choice([*GUARDS[3:], OTHER_ENTRIES[2]])
         )
     below = split(chance.choice(routes)["path"].replace("{p}", chance.choice(["{p}", "a", "b"])).removesuffix("*"))
     prefix = "/" + "/".join((*below[: chance.choice([1, 2])], "*"))
@@ -208,7 +232,7 @@ def callers_make(world):
     callers = {frozenset(): {}}
     for security, n in itertools.product(("staff", "admins"), range(len(VALUES) + 1)):
         for values in itertools.combinations(VALUES, n):
-            claims = {"scope": " ".join(("read", *values)), "role": ["clerk", *values]}
+            claims = {"scope": " ".join(("read", *values)), "role": ["clerk", *values], "amr": ["pwd", *values]}
             guards = frozenset((security, *map(VALUES.get, values)))
             callers[guards] = bearer(world, "login", aud=security, sub="ann", **claims)
     return callers
@@ -254,19 +278,19 @@ class Run:
         self.connections = {}
 
     def call(self, method, target, caller):
-        source = "127.0.0.2" if "office" in caller else "127.0.0.1"
+        source = SOURCES[caller & OF_ADDRESS]
         if source not in self.connections:
             self.connections[source] = http.client.HTTPConnection(
                 "127.0.0.1", self.pod.gateway.http, timeout=PATIENCE, source_address=(source, 0)
             )
-        self.connections[source].request(method, target, headers=self.callers[caller - {"office", "local"}] | FORGED)
+        self.connections[source].request(method, target, headers=self.callers[caller - OF_ADDRESS] | FORGED)
         response = self.connections[source].getresponse()
         return response.status, response.read()
 
     def call_check(self, chance, model, has_fault):
         method, path = chance.choice(METHODS), tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
-        caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 4, *self.callers])
-        caller |= chance.choice([{"local"}, {"local", "office"}])
+        caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 8, *self.callers])
+        caller |= chance.choices(list(SOURCES), [3, 3, 1, 1])[0]
         is_plain = chance.random() < 0.5
         target = "/" + "/".join(path) if is_plain else spelling_make(chance, path)
         status, body = self.call(method, target, caller)

@@ -21,12 +21,18 @@ FIELDS = {
     "respond": "respond",
     "audit": "scopes",
     "auditor": "claims",
+    "mfa": "claims",
+    "unbanned": "sourceRanges",
 }
-# The scopes, and the values of the claim "role", that stand for guards.
-VALUES = {"write": "scope", "audit": "audit", "boss": "claim", "auditor": "auditor"}
+# These guards are one entry of their field. Each entry is kept, changed or lifted on its own.
+ENTRIES = {"claim": "role", "auditor": "role", "mfa": "amr", "office": "allow", "local": "allow", "unbanned": "deny"}
+# The scopes, and the values of claims, that stand for guards.
+VALUES = {"write": "scope", "audit": "audit", "boss": "claim", "auditor": "auditor", "mfa": "mfa"}
 CLOSING = {"hidden", "respond"}
 CREDENTIALS = ("security", "scopes", "claims")
-OFFICE = {"allow": ["127.0.0.2/32"]}
+OFFICE = {"allow": ["127.0.0.2/32", "127.0.0.4/32"]}
+BANNED = {"deny": ["127.0.0.3/32", "127.0.0.4/32"]}
+ANYWHERE = {"allow": ["0.0.0.0/0", "::/0"]}
 LOCAL = {"allow": ["127.0.0.0/24"]}  # Every caller passes this guard.
 GONE = 410
 
@@ -56,12 +62,22 @@ def rank(template):
 
 
 def permissions(fields):
-    return {VALUES[value] for value in (*fields.get("scopes", ()), *fields.get("claims", {}).get("role", ()))}
+    return {VALUES[value] for value in itertools.chain(fields.get("scopes", ()), *fields.get("claims", {}).values())}
 
 
 def ranges_of(fields):
-    ranges = fields.get("sourceRanges")
-    return {"office", "local"} if ranges == OFFICE else {"local"} if ranges == LOCAL else set()
+    ranges = fields.get("sourceRanges", {})
+    allow = {"allow": ranges.get("allow")}
+    allowed = {"office", "local"} if allow == OFFICE else {"local"} if allow == LOCAL else set()
+    return allowed | ({"unbanned"} if ranges.get("deny") else set())
+
+
+def states(fields, guard):
+    """Returns whether a route or rule changes or lifts the guard on purpose."""
+    value = fields.get(FIELDS[guard])
+    if value is None or guard not in ENTRIES:
+        return value is not None
+    return ENTRIES[guard] in value or not value or value.get("allow") == ANYWHERE["allow"]
 
 
 class Route:
@@ -116,16 +132,16 @@ class Route:
         """Returns the guards of another route that this one lacks, and does not lift by name."""
         own = self.guards(method)
         is_open = not own & {"staff", "admins"}
-        stated = {*self.fields, *self.ruled(f"{method} {self.fields['path']}")}
-        stated |= set(() if other.prefixed else self.prefixed)
+        stated = [self.fields, self.ruled(f"{method} {self.fields['path']}"), {} if other.prefixed else self.prefixed]
         if method in other.methods and other.forwards(method) and self.is_alias(other) and not self.is_moved:
-            stated = set()
+            stated = []
         if other.is_documented and "hidden" in other.fields and "hidden" in self.ruled("*"):
-            stated.add("hidden")  # No rule matches a removed operation, so this one is an exception.
-        fields = {
-            guard: "open" if is_open and FIELDS[guard] in CREDENTIALS else FIELDS[guard] for guard in guards - own
-        }
-        return {guard for guard, field in fields.items() if field not in stated}
+            stated.append({"hidden": False})  # No rule matches a removed operation, so this one is an exception.
+
+        def is_lifted(guard, fields):
+            return "open" in fields if is_open and FIELDS[guard] in CREDENTIALS else states(fields, guard)
+
+        return {guard for guard in guards - own if not any(is_lifted(guard, fields) for fields in stated)}
 
     def is_alias(self, other):
         """Returns whether the two routes offer the same paths of a backend, although only one of them has its own."""
@@ -133,13 +149,30 @@ class Route:
         return has_same_paths and other.is_moved and any(map(other.forwards, other.methods))
 
     def replaced(self, method):
-        """Returns the guards of the route, and of the rule for its method, that a wider rule would replace."""
-        if "hidden" in self.guards(method):
+        """Returns the guards of this route's sources that a stronger source would replace by accident."""
+        own = self.guards(method)
+        if "hidden" in own:
             return set()
-        written = {"hidden"} if self.fields.get("hidden") else set()
-        if "sourceRanges" in self.prefixed:
-            written |= ranges_of(self.fields) | ranges_of(self.ruled(f"{method} {self.fields['path']}"))
-        return written - self.guards(method)
+        found = {"hidden"} if self.fields.get("hidden") else set()
+        # Each source has a width. They are listed from the weakest to the strongest.
+        sources = [
+            (3, self.ruled("*")),
+            (int(len(self.methods) > 1), self.fields),
+            (0, self.ruled(f"{method} {self.fields['path']}")),
+            (2, self.prefixed),
+        ]
+        for i, (width, weak) in enumerate(sources):
+            written = ranges_of(weak) | (permissions(weak) & set(ENTRIES) if own & {"staff", "admins"} else set())
+            found |= {
+                guard
+                for guard in written - own
+                if not any(
+                    (other <= width and states(strong, guard))
+                    or (other < width and FIELDS[guard] in strong and "respond" in own)
+                    for other, strong in sources[i + 1 :]
+                )
+            }
+        return found
 
     def missed(self, method, path):
         """Returns the guards of a rule for a prefix above the path, past which a parameter of this route takes it."""
@@ -275,7 +308,9 @@ class Model:
                 for route in self.routes
                 if matches(route.path, path) and (method in route.methods or route is other)
             ]
-            if takers[0] is own and [route for route in takers if route.port == own.port][1] is other:
+            # A route that calls no backend needs no guards, so it stands in for no wider one.
+            near = [route for route in takers if route is other or route.port == own.port and route.forwards(method)]
+            if takers[0] is own and near[1] is other:
                 return True
         return False
 
@@ -380,6 +415,7 @@ class Model:
         steps = (
             ("hidden", 404),
             ("office", 403),
+            ("unbanned", 403),
             ("staff", 401),
             ("admins", 401),
             *((guard, 403) for guard in VALUES.values()),
@@ -409,16 +445,16 @@ class Model:
         """Returns all guards that cover a call of `own`, and that nobody has lifted by name."""
         found = own.replaced(method) | own.missed(method, path)
         takers = self.takers(method, path)
-        wider, above = None, set()
+        above = []  # the routes with which the next one is compared, each with its guards
         for route in reversed(takers[takers.index(own) :]):
             served = method if method in route.methods else route.methods[0]
-            is_compared = wider and not route.is_documented and route.forwards(served)
-            lost = route.lost(served, above, wider) if is_compared else set()
-            wider, above = route, route.guards_below(served) | lost
+            compared = above if not route.is_documented and route.forwards(served) else []
+            lost = set().union(*(route.lost(served, guards, wider) for wider, guards in compared))
+            above = [*(() if route.forwards(served) else above), (route, route.guards_below(served) | lost)]
         for route, other, served, guards in self.pairs():
             if (route, served) == (own, method) and self.is_next_wider_at_backend(own, other, method):
                 found |= own.lost(method, guards, other)
-        return found | above | ({"hidden"} if own in self.covers_document(at_backend=True) else set())
+        return found | above[-1][1] | ({"hidden"} if own in self.covers_document(at_backend=True) else set())
 
     def may_refuse_rest(self, own, method, cut):
         """Returns whether a stricter route may match the part of a path before its cut, or lie below it."""

@@ -70,7 +70,7 @@ static void each_extension_of_an_operation_is_a_guard_or_known_to_be_none(void *
 			is_known |= str_eq(examples[i].key, row->name);
 		if (!is_known && !row->is_root_extension &&
 			row->levels & 1U << EXTENSION_AT_OPERATION)
-			fail_msg("add %s to guard_table.c and `examples`, or to `others`",
+			fail_msg("add %s to guard/table.c and `examples`, or to `others`",
 				row->name);
 	}
 }

@@ -5,12 +5,13 @@
 #include "lib/json/json.h"
 #include "tests/support/unit.h"
 
-/* Returns the first note about an operation without scopes and with this backendPath, or NULL. */
+/* Returns the first note about an operation without a body limit and with this backendPath, or
+ * NULL. */
 static const char *note_find(struct arena *a, const char *backend, const char *backend_path)
 {
 	const char *text = arena_printf(a,
 		"{openapi: 3.0.0, info: {title: T, version: v1}, x-wso2-basePath: /t, x-wso2-production-endpoints: {urls: ['%s']},"
-		"paths: {/public: {get: {}}, /admin: {get: {x-apim-scopes: [a]}}}}",
+		"paths: {/public: {get: {}}, /admin: {get: {x-apim-max-body-size: 7}}}}",
 		backend);
 	const struct toolkit_document document = { .name = "doc", .text = text, .n = strlen(text) };
 	const struct json *fields = json_format(a,
@@ -23,7 +24,7 @@ static const char *note_find(struct arena *a, const char *backend, const char *b
 	return scan.diagnostics.notes.n > 0 ? scan.diagnostics.notes.at[0] : NULL;
 }
 
-static void a_backend_path_that_always_bypasses_a_guard_gets_a_note(void **state UNUSED)
+static void a_backend_path_that_always_bypasses_a_lesser_guard_gets_a_note(void **state UNUSED)
 {
 	static const char *const backends[] = { "http://app/v2", "a-target-endpoint" };
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -73,7 +74,7 @@ static void the_limit_names_its_causes_and_spares_the_endpoints_of_documents(voi
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_backend_path_that_always_bypasses_a_guard_gets_a_note),
+		cmocka_unit_test(a_backend_path_that_always_bypasses_a_lesser_guard_gets_a_note),
 		cmocka_unit_test(the_limit_names_its_causes_and_spares_the_endpoints_of_documents),
 	};
 

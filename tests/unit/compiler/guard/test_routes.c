@@ -159,6 +159,7 @@ static void a_narrower_route_keeps_each_guard_or_states_its_exception(void **sta
 		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB ", " ANYWHERE "}, {path: /a/b/c/*, " APP "}", "spec.routes[2]: lacks" },
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}", "spec.routes[1]: lacks" },
 		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}, {path: /acme/admin/*, " OFFICE "}" },
+		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}, {path: /acme/admin/*}", "spec.routes[2]: lacks" },
 		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*}", "spec.routes[1]: lacks the source ranges of the route GET /o/{id}, whose calls with more" },
 		{ "{path: '/o/{id}', methods: [GET], scopes: [x]}, {path: /o/*}", "spec.routes[1]: lacks the scope" },
 		{ "{path: '/o/{id}', methods: [GET], " OFFICE ", " APP "}, {path: /o/*, " WEB "}" },

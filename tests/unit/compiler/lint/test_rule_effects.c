@@ -144,9 +144,9 @@ static void a_setting_needs_only_one_operation_on_which_it_has_an_effect(void **
 		{ X("headers: {response: {set: {A: a, B: b}}}")
 				TAG("headers: {response: {remove: [b]}}"),
 			"[0].headers.response.set.B: has no" },
-		{ X("headers: {request: {remove: [A, B]}}")
-				TAG("headers: {request: {set: {B: b}}}"),
-			"[0].headers.request.remove[1]: has no" },
+		{ X("headers: {response: {remove: [A, B]}}")
+				TAG("headers: {response: {set: {B: b}}}"),
+			"[0].headers.response.remove[1]: has no" },
 		{ X("headers: {request: {remove: [A, B]}, response: {}}")
 				TAG("headers: {request: {remove: [B]}}"),
 			"" },

@@ -286,7 +286,7 @@ static void explain_shows_a_header_that_is_withheld(void **state)
 
 	assert_string_equal(
 		explained(a, PATHS, arena_printf(a, format, "http://orders/"), "headers"),
-		"request.remove: X-User (taken from a claim on another operation of the backend)\n");
+		"request.remove: X-User (filled by the gateway on another operation of the backend)\n");
 	assert_string_equal(
 		explained(a, PATHS, arena_printf(a, format, "http://orders:81/"), "headers"), "");
 }

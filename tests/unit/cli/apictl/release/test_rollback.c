@@ -483,6 +483,20 @@ static void only_a_lost_guard_refuses_a_rollback(void **state UNUSED)
 	}
 }
 
+static void a_new_rule_lifts_only_the_entries_that_it_names(void **state UNUSED)
+{
+#define LEVEL "{'match':'*','claims':{'level':['high']}}"
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	release(REFUND, rules("{'match':'new','claims':{'team':['hr']}}"));
+	release(ORDERS, rules(LEVEL));
+	assert_non_null(
+		strstr(printed_rule(), "\"claims\":{\"level\":[\"high\"],\"team\":[\"hr\"]}"));
+	edit(rules(LEVEL ",{'match':'POST /refunds','optional':true,'claims':{}}"));
+	assert_true(roll_back());
+}
+
 static void the_printed_rule_combines_those_of_tags_prefixes_and_the_operation(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -691,6 +705,7 @@ int main(void)
 		cmocka_unit_test(a_restored_operation_needs_each_of_its_guards),
 		cmocka_unit_test(each_field_of_the_table_of_guards_has_a_sample),
 		cmocka_unit_test(only_a_lost_guard_refuses_a_rollback),
+		cmocka_unit_test(a_new_rule_lifts_only_the_entries_that_it_names),
 		cmocka_unit_test(
 			the_printed_rule_combines_those_of_tags_prefixes_and_the_operation),
 		cmocka_unit_test(a_restored_scope_keeps_its_groups_in_any_order_of_the_files),

@@ -1,0 +1,58 @@
+#include "compiler/guard/rules.h"
+
+#include "compiler/setting/setting.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+const struct model_rule *guard_find_rule(
+	const struct model_operation *op, const char *field, const char *member)
+{
+	const struct model_rule *last = NULL;
+
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (field && json_path(rule->place.at, field, member, NULL) &&
+			setting_rule_rank(op, rule, field) == RULE_IN_ORDER)
+			last = rule;
+	return last;
+}
+
+bool operation_is_in_maintenance(const struct model_operation *op)
+{
+	const struct model_rule *rule = guard_find_rule(op, "respond", NULL);
+
+	return op->contract.fixed_response && rule && rule->is_for_all;
+}
+
+bool rule_decides_entry(struct arena *a, const struct model_operation *op,
+	const struct model_rule *rule, const struct guard *g, const char *name)
+{
+	const struct json *value = json_get(rule->place.at, g->field);
+
+	/* A HEAD's copy of its GET's value has the exceptions that were made for GET. */
+	if (value && rule->is_derived && rule != op->inherited)
+		return true;
+	return g->entries->is_lifted(value) || g->entries->is_named(a, value, name);
+}
+
+bool rule_is_for_one(const struct model_operation *op, const struct model_rule *rule)
+{
+	return !rule->is_for_all && rule->operations.n <= 1 + op->twins.n;
+}
+
+/* Returns the field's value if the rule that decides it matches only this operation, or NULL. */
+static const struct json *value_set_alone(
+	const struct model_operation *op, const char *field, const char *member)
+{
+	const struct model_rule *rule = guard_find_rule(op, field, member);
+
+	return rule && rule_is_for_one(op, rule) ? json_get(rule->place.at, field) : NULL;
+}
+
+bool guard_is_set_alone(const struct model_operation *op, const char *field, const char *member)
+{
+	if (value_set_alone(op, field, member))
+		return true;
+	return str_eq(field, "security") &&
+	       (json_is_true(value_set_alone(op, "open", NULL)) ||
+		       json_is_true(value_set_alone(op, "signIn", NULL)));
+}
