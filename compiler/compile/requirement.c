@@ -172,10 +172,10 @@ static void shared_header_refuse(struct reader *r, struct model_security *s,
 			y->name);
 }
 
-/* Returns whether the scheme is declared with a type other than apiKey, allowing for typos. */
+/* Returns whether the scheme is declared for a token or a password, allowing for typos. */
 static bool scheme_reads_auth_header(const struct model_name *n)
 {
-	return n->scheme && !word_is_close(n->scheme, "apiKey");
+	return n->scheme && !word_is_close(n->scheme, "apiKey") && !str_eq(n->scheme, "mutualTLS");
 }
 
 void requirements_check(struct reader *r, struct model_security *s)

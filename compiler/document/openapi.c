@@ -7,6 +7,7 @@
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
 #include "compiler/guard/binding.h"
+#include "compiler/guard/certificate.h"
 #include "compiler/guard/sources.h"
 #include "compiler/guard/undocumented.h"
 #include "compiler/lint/dropped_backends.h"
@@ -331,6 +332,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	sources_check(m);
+	certificates_check(m);
 	access_apply(m);
 	removed_hide(m);
 	carve_guarded_paths(m);

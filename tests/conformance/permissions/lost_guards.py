@@ -57,6 +57,34 @@ FAULTS = {
         {"GET /a/b/x": 403},
         [route("/a/*", sourceRanges=OFFICE), route("/a/b/*", sourceRanges={"deny": ["198.51.100.0/24"]})],
     ),
+    "a claim beside another": Fault(
+        'lacks the claim "role"',
+        {"GET /a/b/x": 403},
+        [route("/a/*", claims=BOSS), route("/a/b/*", claims={"sub": ["ann"]})],
+    ),
+    "a narrower rule with another claim": Fault(
+        '"role" would not apply',
+        {"GET /a": 403, "HEAD /a": 403},
+        rules=[
+            {"match": "/a/*", "claims": BOSS},
+            {"match": "GET /a", "claims": {"sub": ["ann"]}},
+        ],
+        paths={"/a": get() | {"head": {}}},
+    ),
+    "a route below a hidden one": Fault(
+        'lacks the scope "admin"',
+        {"GET /a/b/c/x": 403},
+        [route("/a/*", scopes=["admin"]), route("/a/b/*", hidden=True), route("/a/b/c/*", hidden=False)],
+    ),
+    "a backendPath to a scope": Fault(
+        'lacks the scope "admin" of GET /a',
+        {"GET /b": 403},
+        rules=[{"match": "GET /b", "backendPath": "/a"}],
+        paths={"/a": get(security=[{"staff": ["admin"]}]), "/b": get()},
+    ),
+    "a client certificate": Fault(
+        "nothing verifies it", {"GET /a": 403}, paths={"/a": get(security=[{"staff": [], "certificate": []}])}
+    ),
     "an operation with its own scope": Fault(
         'add scopes: ["read","shop"] to a rule with match: "GET /a/x" in spec.operations, '
         'or make it an exception with scopes: ["read"]',
@@ -165,7 +193,9 @@ def a_lost_guard_refuses_an_edit_and_otherwise_its_calls(world, _, fault):
         document = STUB | {
             "x-apim-stub": False,
             "security": [{"staff": []}],
-            "components": {"securitySchemes": {"staff": BEARER, "admins": BEARER}},
+            "components": {
+                "securitySchemes": {"staff": BEARER, "admins": BEARER, "certificate": {"type": "mutualTLS"}}
+            },
             "paths": {"/ok": get()} | fault.paths,
         }
     else:

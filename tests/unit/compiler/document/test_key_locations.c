@@ -44,7 +44,7 @@ static void a_scheme_that_accompanies_a_token_holds_no_key(void **state UNUSED)
 		{ X_AND_Y("{Basic: [], Tenant: []}", "Token: []"), false, false },
 		{ X_AND_Y("{Token: [], Tenant: []}", "{Key: [], Tenant: []}"), false, false },
 		{ X_AND_Y("Token: [], Tenant: []", ""), true, true },
-		{ X_AND_Y("{Cert: [], Tenant: []}", "Key: []"), true, false },
+		{ X_AND_Y("{Cert: [], Tenant: []}, {}", "Key: []"), true, false },
 	};
 	static const char *const fields[] = { KEYS,
 		"apiPolicies: [{name: p, overrides: {security: [keys]}}]",

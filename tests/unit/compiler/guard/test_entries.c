@@ -1,0 +1,192 @@
+/* Each entry of a guard is kept, changed or lifted on its own, and the advised lines work. */
+#include "lib/base/arena.h"
+#include "tests/support/reports.h"
+#include "tests/support/unit.h"
+
+#define SCHEMES "users: {type: http, scheme: bearer}, cert: {type: mutualTLS}"
+/* The tags t and u overlap at /y, and u has fewer operations. */
+#define PATHS                                                                                      \
+	"/w: {get: {tags: [t]}}, /x: {get: {tags: [t]}}, /y: {get: {tags: [t, u]}}, "              \
+	"/z: {get: {tags: [u]}}"
+#define RULES(rules) "security: [users], operations: [" rules "], "
+#define ROUTES(routes) "routes: [" routes "]"
+#define ALL(settings) "{match: '*', " settings "}, "
+#define T(settings) "{match: 'tag:t', " settings "}, "
+#define U(settings) "{match: 'tag:u', " settings "}, "
+#define X(settings) "{match: GET /x, " settings "}, "
+#define Y(settings) "{match: GET /y, " settings "}, "
+#define WIDE(settings) "{path: /a/*, " settings "}, "
+#define NARROW(settings) "{path: /a/b/*, " settings "}, "
+#define BELOW(settings) "{match: /a/b/*, " settings "}, "
+
+#define ADMIN "claims: {roles: [admin]}"
+#define USER "claims: {roles: [user]}"
+#define MFA "claims: {amr: [mfa]}"
+#define BOTH "claims: {amr: [mfa], roles: [admin]}"
+#define OFFICE "sourceRanges: {allow: [10.0.0.0/8]}"
+#define BANNED "sourceRanges: {deny: [10.1.0.0/16]}"
+#define ANYWHERE "sourceRanges: {allow: [0.0.0.0/0, '::/0']}"
+#define REQUEST(rules) "headers: {request: {" rules "}}"
+
+struct example {
+	const char *fields;
+	const char *message; /* "" if nothing is reported */
+	const char *paths;
+};
+
+static void examples_check(const struct example *examples, size_t n, const char *paths)
+{
+	for (const struct example *e = examples; e < examples + n; e++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const struct toolkit_inputs in =
+			inputs_of(a, SCHEMES, e->paths ? e->paths : paths, e->fields);
+		struct toolkit_diagnostics found = { 0 };
+		const bool is_compiled = toolkit_compile(a, &in, &found) != NULL;
+
+		assert_reported(a, &found, e->fields, e->message);
+		if (is_compiled && *e->message)
+			fail_msg("%s gets only a warning", e->fields);
+	}
+}
+
+/* clang-format off */
+static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSED)
+{
+	static const struct example examples[] = {
+		{ RULES(T(ADMIN) X(MFA)), .message =
+		  "spec.operations[0].claims.roles: \"roles\" would not apply, because spec.operations[1].claims replaces it; "
+		  "to keep it, write claims: {\"roles\":[\"admin\"],\"amr\":[\"mfa\"]} there; "
+		  "to lift it, put a rule with the same match and claims: {} before that one" },
+		{ RULES(T(ADMIN) X(BOTH)), .message = "" },
+		{ RULES(T(ADMIN) X("claims: {}") X(MFA)), .message = "" },
+		{ RULES(T(ADMIN) X(USER)), .message = "" },
+		{ RULES(T(BOTH) X(USER)), .message = "\"amr\" would not apply" },
+		{ RULES(T(ADMIN) X("claims: {roles: []}")), .message = "spec.operations[1].claims: " },
+		{ RULES(T(ADMIN) X(MFA ", hidden: true")), .message = "" },
+		{ RULES(T(ADMIN) X(MFA ", respond: {status: 410}")), .message = "" },
+		{ RULES(T(OFFICE) X(BANNED)), .message =
+		  "to keep it, write sourceRanges: {\"allow\":[\"10.0.0.0/8\"],\"deny\":[\"10.1.0.0/16\"]} there; "
+		  "to lift it, write sourceRanges: {deny: [\"10.1.0.0/16\"], allow: [0.0.0.0/0, \"::/0\"]}" },
+		{ RULES(T(OFFICE) X("sourceRanges: {deny: [10.1.0.0/16], allow: [0.0.0.0/0, '::/0']}")), .message = "" },
+		{ RULES(T(OFFICE) X("sourceRanges: {deny: []}")), .message = "\"allow\" would not apply" },
+		{ RULES(T(BANNED) X(OFFICE)), .message = "to lift it, write sourceRanges: {allow: [\"10.0.0.0/8\"], deny: []}" },
+		{ RULES(T(BANNED) X("sourceRanges: {allow: [10.0.0.0/8], deny: []}")), .message = "" },
+		{ RULES(T(BANNED) X("sourceRanges: {deny: []}") X(OFFICE)), .message = "" },
+		{ RULES(T(BANNED) X(ANYWHERE)), .message = "" },
+		{ RULES(T(BANNED) X("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "" },
+		{ RULES(T(BANNED) T("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "\"deny\" would not apply" },
+		/* This list admits no address that the other one denies. */
+		{ RULES(T(BANNED) X("sourceRanges: {allow: [192.0.2.0/24]}")), .message = "" },
+		/* The API's own ranges apply in addition. */
+		{ RULES(X(BANNED)) OFFICE, .message = "" },
+		{ RULES(X(MFA)), "paths./x.get.x-apim-claims.roles: ", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
+		{ RULES(X("claims: {}") X(MFA)), "", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
+	};
+
+	examples_check(examples, ARRAY_LEN(examples), PATHS);
+}
+
+static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void **state UNUSED)
+{
+	static const struct example examples[] = {
+		{ RULES(X(ADMIN) ALL(USER)), .message = "repeat it there or in a later, narrower rule" },
+		{ RULES(X(ADMIN) ALL("claims: {}")), .message = "\"roles\" would not apply" },
+		{ RULES(X(ADMIN) ALL("claims: {}") X(MFA)), .message = "\"roles\" would not apply, because spec.operations[1]" },
+		{ RULES(T(OFFICE) ALL(ANYWHERE)), .message = "\"allow\" would not apply" },
+		{ RULES(T(ADMIN) U(USER)), .message = "\"roles\" would not apply" },
+		{ RULES(T(ADMIN) U(MFA)), .message = "\"roles\" would not apply" },
+		{ RULES(T(ADMIN) U(USER) Y(USER)), .message = "" },
+		{ RULES(T(ADMIN) U(MFA) Y(BOTH)), .message = "" },
+		/* The change is compared with the rule that makes it, and not with the last one. */
+		{ RULES(T(ADMIN) X(USER) "{match: /x/*, claims: {roles: [user], amr: [mfa]}}"), .message = "" },
+		{ RULES(X(REQUEST("fromClaims: {X-User: sub}")) T(REQUEST("set: {x_user: root}"))), .message = "\"X-User\" would not apply" },
+		{ RULES(T(REQUEST("fromClaims: {X-User: sub}")) X(REQUEST("set: {X-User: root}"))), .message = "" },
+		{ RULES(ALL("claims: {}")), "or put claims: {} into a rule with match: \"GET /x\"", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
+	};
+
+	examples_check(examples, ARRAY_LEN(examples), PATHS);
+}
+
+static void a_narrower_route_keeps_changes_or_lifts_each_entry(void **state UNUSED)
+{
+	static const struct example examples[] = {
+		{ RULES("") ROUTES(WIDE(ADMIN) NARROW(MFA)), .message =
+		  "spec.routes[1]: lacks the claim \"roles\" of the route /a/*, whose calls it takes; "
+		  "add claims: {\"roles\":[\"admin\"],\"amr\":[\"mfa\"]} to this route, "
+		  "or make it an exception with claims: {}, and restate its other entries in a later rule" },
+		{ RULES("") ROUTES(WIDE(ADMIN) NARROW(BOTH)), .message = "" },
+		{ RULES(BELOW(MFA)) ROUTES(WIDE(ADMIN) NARROW("claims: {}")), .message = "" },
+		{ RULES(BELOW(MFA)) ROUTES(WIDE(ADMIN) NARROW("retries: 1")), .message = "lacks the claim \"roles\"" },
+		{ RULES("") ROUTES(WIDE("claims: {a: [x], b: [x]}") NARROW("claims: {a: [y]}")), .message = "lacks the claim \"b\"" },
+		{ RULES("") ROUTES(WIDE(ADMIN) NARROW(MFA ", backends: [{url: 'http://web'}]")), .message = "lacks the claim \"roles\"" },
+		{ RULES(ALL(ADMIN)) ROUTES(WIDE(MFA)), .message = "to lift it, write claims: {}, and restate the other entries in a rule" },
+		{ RULES(ALL(ADMIN) "{match: /a/*, " MFA "}") ROUTES(WIDE("claims: {}")), .message = "" },
+		{ RULES("{match: 'DELETE /a/{id}', optional: true, " MFA "}") ROUTES(WIDE(ADMIN)), .message = "\"roles\" would not apply" },
+		{ RULES("") ROUTES(WIDE(BANNED) NARROW(OFFICE)), .message =
+		  "lacks the denied source ranges of the route /a/*, whose calls it takes; "
+		  "add sourceRanges: {\"deny\":[\"10.1.0.0/16\"],\"allow\":[\"10.0.0.0/8\"]} to this route, "
+		  "or make it an exception with sourceRanges: {allow: [\"10.0.0.0/8\"], deny: []}" },
+		{ RULES("") ROUTES(WIDE(BANNED) NARROW("sourceRanges: {allow: [10.0.0.0/8], deny: []}")), .message = "" },
+		{ RULES("") ROUTES(WIDE(REQUEST("remove: [X-Admin]")) NARROW(REQUEST("remove: [Cookie]"))), .message =
+		  "add headers: {request: {\"remove\":[\"X-Admin\",\"Cookie\"]}} to this route" },
+		{ RULES(BELOW(REQUEST("remove: [Cookie]"))) ROUTES(WIDE(REQUEST("remove: [X-Admin]")) NARROW(REQUEST(""))), .message = "" },
+		{ RULES("") ROUTES(WIDE(REQUEST("remove: [X-Admin]")) NARROW(REQUEST("set: {X-Admin: a}"))), .message = "" },
+		{ RULES("") ROUTES(WIDE(REQUEST("fromClaims: {A: sub}")) NARROW(REQUEST("fromClaims: {B: sub}"))), .message = "request header \"A\"" },
+		{ RULES("") ROUTES(WIDE(ADMIN) NARROW("hidden: true") "{path: /a/b/c/*, hidden: false}"), .message = "spec.routes[2]: lacks the claim" },
+	};
+
+	examples_check(examples, ARRAY_LEN(examples), NULL);
+}
+
+static void a_backend_path_keeps_or_lifts_scopes_and_claims(void **state UNUSED)
+{
+#define SCOPED(x) "/x: {get: {" x "}}, /y: {get: {security: [users: [hr]]}}"
+#define TO_Y "backendPath: /y"
+	static const struct example examples[] = {
+		{ RULES(X(TO_Y)), "lacks the scope \"hr\" of GET /y, whose path it has at the backend; add scopes: [\"hr\"]", SCOPED("") },
+		{ RULES(X(TO_Y ", scopes: [hr]")), "", SCOPED("") },
+		{ RULES(X(TO_Y ", scopes: []")), "", SCOPED("") },
+		{ RULES(X(TO_Y) Y("hidden: true")), "", SCOPED("") },
+		{ RULES(X(TO_Y)), "lacks the credentials of GET /y", SCOPED("x-wso2-disable-security: true") },
+		{ RULES(X(TO_Y ", open: true")), "", SCOPED("") },
+		{ RULES(X(TO_Y ", " MFA) Y(ADMIN)), .message = "lacks the claim \"roles\" of GET /y" },
+		{ RULES(X(TO_Y ", claims: {}") X(MFA) Y(ADMIN)), .message = "" },
+	};
+
+	examples_check(examples, ARRAY_LEN(examples), PATHS);
+}
+
+static void a_declared_client_certificate_must_be_verified(void **state UNUSED)
+{
+#define NEEDS(list) "/x: {get: {security: [" list "]}}"
+#define UNVERIFIED "requires a client certificate, but nothing verifies it"
+	static const struct example examples[] = {
+		{ RULES(""), UNVERIFIED, NEEDS("{users: [], cert: []}") },
+		{ "", UNVERIFIED, NEEDS("{users: [], cert: []}") },
+		{ RULES(""), UNVERIFIED, NEEDS("cert: []") },
+		{ RULES(""), UNVERIFIED, NEEDS("{users: [], cert: []}, partner: []") },
+		{ RULES(""), "", NEEDS("cert: [], users: []") },
+		{ RULES(""), "", NEEDS("{users: [], cert: []}, users: []") },
+		{ RULES(X("security: [users]")), "", NEEDS("{users: [], cert: []}") },
+		{ RULES(X("hidden: true")), "", NEEDS("cert: []") ", /y: {get: {}}" },
+		/* These paths end their map, in order to add a member to the root. */
+		{ "", "", NEEDS("{users: [], cert: []}") "}, x-wso2-mutual-ssl: mandatory, x-end: {" },
+		{ RULES(""), UNVERIFIED, NEEDS("cert: []") "}, x-wso2-mutual-ssl: optional, x-end: {" },
+	};
+
+	examples_check(examples, ARRAY_LEN(examples), NULL);
+}
+/* clang-format on */
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_narrower_rule_keeps_changes_or_lifts_each_entry),
+		cmocka_unit_test(a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry),
+		cmocka_unit_test(a_narrower_route_keeps_changes_or_lifts_each_entry),
+		cmocka_unit_test(a_backend_path_keeps_or_lifts_scopes_and_claims),
+		cmocka_unit_test(a_declared_client_certificate_must_be_verified),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
