@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "compiler/guard/binding.h"
 #include "compiler/lint/matches.h"
 #include "compiler/lint/rule_effects.h"
 #include "compiler/mcp/tools.h"
@@ -149,6 +150,7 @@ void compile_check_models(struct reader *whole, const struct vec *models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			operations += p->operations.n;
 	}
+	bindings_check(models);
 	if (operations > CONTRACT_MAX_OPERATIONS)
 		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "" },
 			"%zu operations in all documents, the limit is %d", operations,

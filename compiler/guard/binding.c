@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "compiler/guard/security_order.h"
 #include "compiler/policy/attached.h"
 #include "compiler/setting/security.h"
 #include "lib/api/apipolicy.h"
@@ -367,7 +368,9 @@ static uint32_t securities_restricted(const struct draft *d)
 	if (!in_entries || d->op->declared_security->has_empty_entry ||
 		(d->op->scopes->n > 0 && securities_lack_scopes(d, in_entries)))
 		return 0;
-	return d->binder->bound;
+	/* An operation that is reserved for some bound Securities is not meant for others either.
+	 */
+	return d->binder->bound & ~in_entries ? UINT32_MAX : d->binder->bound;
 }
 
 /* Copies the alternatives of the unbound list that have none of the restricted Securities. Returns
@@ -439,8 +442,12 @@ static void operation_bind(struct binder *b, struct model_operation *op)
 		if (entry_securities(e) & restricted && (e->is_whole || !op->securities))
 			entry_add(&d, e);
 	}
-	if (restricted && !unrestricted_add(&d, restricted))
-		names_replace(&b->m->reader, op->security, &d.names);
+	if (!restricted || unrestricted_add(&d, restricted))
+		return;
+	names_replace(&b->m->reader, op->security, &d.names);
+	vec_foreach (const struct model_name *, n, &d.listed->names)
+		if (!op->securities && security_find(b->in, n->name))
+			op->security->unbound |= (uint16_t)(restricted & ~b->bound & 1U << n_i);
 }
 
 /* An override replaces the credentials of all operations, and no rule could make an exception. */
@@ -481,4 +488,47 @@ void bindings_apply(struct model *m, const struct toolkit_inputs *in)
 	if (b.steps > MAX_STEPS)
 		reader_refuse(&m->reader, "LimitExceeded", (struct place){ .path = "security" },
 			"has too many names and scopes for this many operations; list only what each operation needs");
+}
+
+/* ---- Securities that work nowhere ---- */
+
+static bool security_is_accepted(const struct vec *models, const char *name)
+{
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				if (model_checks_credentials(op) && op->security &&
+					security_lists(op->security, name))
+					return true;
+	return false;
+}
+
+static uint32_t unbound_collect(const struct model *m)
+{
+	uint32_t unbound = 0;
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			unbound |= op->security ? op->security->unbound : 0;
+	return unbound;
+}
+
+void bindings_check(const struct vec *models)
+{
+	vec_foreach (struct model *, m, models) {
+		const uint32_t unbound = unbound_collect(m);
+
+		for (size_t i = 0; unbound && i < m->securities->names.n; i++) {
+			const struct model_name *n = m->securities->names.at[i];
+
+			/* A policy must not make an API invalid. */
+			if (!n->is_of_policy && unbound & 1U << i &&
+				!security_is_accepted(models, n->name))
+				reader_refuse_edit(&m->reader, "SecurityNotUsable", n->place,
+					"the gateway refuses its callers",
+					"\"%s\" would work at no operation, because no scheme of the document names it, and each operation is reserved for other Securities; "
+					"list it in the security of a rule, or remove it",
+					n->name);
+		}
+	}
 }

@@ -1,8 +1,9 @@
 /* Keeps the distinctions of a document's `security` when the API lists its own Securities.
  *
  * A scheme "binds" the listed Security of its name, or else those of its type. An operation then
- * requires the bound schemes of its entries, while a Security that no scheme binds is accepted
- * everywhere. A rule's list is bound only where it has a whole combination of schemes. */
+ * requires the bound schemes of its entries. A Security that no scheme binds is accepted
+ * wherever all bound ones are. A rule's list is bound only where it has a whole combination of
+ * schemes. */
 #ifndef COMPILER_GUARD_BINDING_H
 #define COMPILER_GUARD_BINDING_H
 
@@ -11,5 +12,8 @@
 /* Rewrites the `security` that access_apply has given to each operation. A Security that the inputs
  * lack has no known type, and is bound only by its name. */
 void bindings_apply(struct model *m, const struct toolkit_inputs *in);
+
+/* Refuses an edit if a listed Security that no scheme binds is kept out of all operations. */
+void bindings_check(const struct vec *models);
 
 #endif

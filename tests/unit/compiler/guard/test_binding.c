@@ -106,6 +106,25 @@ static void what_no_scheme_binds_is_accepted_everywhere(void **state UNUSED)
 	assert_accepted(cases, ARRAY_LEN(cases));
 }
 
+static void an_operation_that_keeps_a_bound_security_out_keeps_unbound_ones_out(void **state UNUSED)
+{
+#define THREE "security: [users, jobs, partner], "
+#define WITH_Z(x, y) X_AND_Y(x, y) ", /z: {get: {security: [Key: [], Token: []]}}"
+	static const char *const cases[][3] = {
+		{ WITH_Z("Token: []", "Key: []"), THREE, "users" },
+		{ WITH_Z("Token: [], Key: []", "Key: []"), THREE, "users partner jobs" },
+		{ X_AND_Y("Token: []", "Key: []"), THREE RULE("security: [users, partner]"),
+			"users partner" },
+		{ X_AND_Y("Token: []", "Key: []"), THREE "routes: [{path: /z/*}]", "users" },
+	};
+
+	assert_accepted(cases, ARRAY_LEN(cases));
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_non_null(strstr(accepted(a, X_AND_Y("Token: []", "Key: []"), THREE),
+		"spec.security[2]: \"partner\" would work at no operation"));
+}
+
 static void no_binding_lets_a_token_or_an_issued_key_skip_scopes(void **state UNUSED)
 {
 	static const char *const cases[][3] = {
@@ -273,6 +292,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_scheme_binds_the_security_of_its_name_or_those_of_its_type),
 		cmocka_unit_test(what_no_scheme_binds_is_accepted_everywhere),
+		cmocka_unit_test(
+			an_operation_that_keeps_a_bound_security_out_keeps_unbound_ones_out),
 		cmocka_unit_test(no_binding_lets_a_token_or_an_issued_key_skip_scopes),
 		cmocka_unit_test(a_rule_keeps_only_a_combination_that_it_lists_whole),
 		cmocka_unit_test(credentials_that_cannot_be_required_together_are_refused),
