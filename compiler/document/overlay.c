@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "compiler/document/openapi.h"
+#include "compiler/extension.h"
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/overlay/action.h"
@@ -206,7 +207,32 @@ static bool target_names_operations(const struct jsonpath *target)
 	       (model_method_of(&newest, method) != METHOD_OTHER && !jsonpath_name_at(target, 3));
 }
 
-/* A removal that misses its path or operation would publish it under its new name. */
+/* A schema's property may be called "security", too, but it is no list. */
+static bool value_has_guard(const struct json *v)
+{
+	json_foreach (member, v) {
+		const char *key = json_key(member);
+		const bool is_setting = str_eq(key, "security") ? json_is_array(member)
+								: key && key_is_extension(key);
+
+		if ((is_setting && extension_restricts(key, member)) || value_has_guard(member))
+			return true;
+	}
+	return false;
+}
+
+/* The guard is in the action's value, or its target lies in a guard of the root or an operation. */
+static bool action_adds_guard(const struct overlay_action *action)
+{
+	const bool is_in_paths = str_eq(jsonpath_name_at(action->target, 0), "paths");
+	const char *key = jsonpath_name_at(action->target, is_in_paths ? 3 : 0);
+	const struct json *value =
+		action->copy ? json_get(action->place.at, "copy") : action->update.at;
+
+	return value_has_guard(value) || (key && value && extension_restricts(key, value));
+}
+
+/* An action that misses a renamed operation would publish it, or leave it without its guard. */
 static void unused_action_report(const struct overlay_action *action)
 {
 	struct reader r = *action->overlay;
@@ -218,6 +244,10 @@ static void unused_action_report(const struct overlay_action *action)
 	if (action->removes && target_names_operations(action->target))
 		reader_refuse_edit(&r, "OverlayUnused", target, "",
 			"%.200s selects nothing, so a renamed operation would be published; correct the target, or add x-optional: true to the action if only some releases have it",
+			json_str(target.at));
+	else if (action_adds_guard(action))
+		reader_refuse_edit(&r, "OverlayUnused", target, "",
+			"%.200s selects nothing, so a renamed operation would lack the guard that the action adds; correct the target, or add x-optional: true to the action if only some releases have it",
 			json_str(target.at));
 	else
 		reader_warn(&r, "OverlayUnused", target,

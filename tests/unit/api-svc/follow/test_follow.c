@@ -478,7 +478,7 @@ static void an_overlay_loses_no_operation_either(void **state UNUSED)
 		served_says(s, "DocumentFetched", "while an overlay is missing");
 		served_put(s, "ConfigMap", "fixes",
 			arena_printf(a,
-				"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", %s}]}'}",
+				"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", x-optional: true, %s}]}'}",
 				actions[i]));
 		served_reconcile(s);
 		served_says(s, "DocumentFetched", "would no longer be hidden");
@@ -497,7 +497,7 @@ static void a_release_keeps_the_hook_scope_and_tier_of_an_overlay(void **state U
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct served *s = served_following(a, USERS("deprecated: true"));
 		const char *start = arena_printf(a,
-			"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", update: {%s: %s}}",
+			"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", x-optional: true, update: {%s: %s}}",
 			cases[i][0], cases[i][1]);
 
 		served_spec(s, "{'definition':{'overlays':['fixes']}}");

@@ -72,6 +72,30 @@ static void a_mistake_is_reported_with_its_line(void **state UNUSED)
 	result_has("overlay: 1.10.0\nactions: []", "expected 1.0.0 or 1.1.0");
 }
 
+static void an_action_that_adds_a_guard_must_select_something(void **state UNUSED)
+{
+#define MISSES(action) ACTIONS "- {target: '$.paths[\"/x\"]" action "}"
+	static const char *const guards[] = {
+		MISSES(".get', update: {x-apim-scopes: [hr]}"),
+		MISSES(".get', update: {security: [login: []]}"),
+		MISSES(".*', update: {x-apim-hidden: true}"),
+		MISSES("', update: {get: {x-wso2-disable-security: false}}"),
+		MISSES(".get.security', update: [login: [hr]]"),
+		MISSES(".get[\"x-apim-claims\"]', copy: $.o"),
+	};
+	static const char *const others[] = {
+		MISSES(".get', update: {summary: s, x-apim-hidden: false, security: []}"),
+		MISSES(".get', update: {schema: {properties: {security: {type: string}}}}"),
+		MISSES(".get.summary', update: s"),
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(guards); i++)
+		result_has(guards[i], "would lack the guard that the action adds");
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		result_has(others[i], "selects nothing; correct it");
+	result_has(MISSES(".get', update: {x-apim-scopes: [hr]}, x-optional: true"), "2]} {}");
+}
+
 static void time_size_and_depth_are_bounded(void **state UNUSED)
 {
 	const char *doubling = ACTIONS;
@@ -96,6 +120,7 @@ int main(void)
 		cmocka_unit_test(actions_merge_append_replace_copy_and_remove),
 		cmocka_unit_test(extends_chooses_one_of_several_documents),
 		cmocka_unit_test(a_mistake_is_reported_with_its_line),
+		cmocka_unit_test(an_action_that_adds_a_guard_must_select_something),
 		cmocka_unit_test(time_size_and_depth_are_bounded),
 	};
 	AUTO(arena_auto) struct arena *own = a = arena_new();
