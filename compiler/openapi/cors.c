@@ -10,6 +10,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+#define ORIGINS_ARE_MISSING                                                                        \
+	"is missing; list origins such as \"https://shop.example\", or \"*\" for all"
+
 enum {
 	MAX_WORD_BYTES = 512,
 };
@@ -238,12 +241,14 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 		return NULL;
 	}
 	if (p.is_field && !json_get(p.at, origins))
-		reader_refuse(r, "InvalidCors", place_get(r, p, origins),
-			"is missing; list origins such as \"https://shop.example\", or \"*\" for all");
+		reader_refuse(r, "InvalidCors", place_get(r, p, origins), ORIGINS_ARE_MISSING);
 	c->max_age_s = -1;
 	json_foreach (v, p.at)
 		read_member(r, place_member(r, p, v), c, &is_on);
 	spellings_check(r, p);
+	if (is_on && c->origins.n == 0 && errors == r->diagnostics->errors)
+		reader_refuse_edit(r, "InvalidCors", place_get(r, p, origins),
+			"pages of every origin may call the API", ORIGINS_ARE_MISSING);
 	add_defaults(r, default_origins, ARRAY_LEN(default_origins), &c->origins);
 	add_defaults(r, default_methods, ARRAY_LEN(default_methods) - !r->has_query, &c->methods);
 	c->has_default_headers = c->headers.n == 0;

@@ -104,8 +104,8 @@ def a_preflight_allows_the_headers_of_credentials_by_default(world, _):
         + "components: {securitySchemes: {keys: {type: apiKey, in: header, name: Shop-Key}}}\nsecurity: [keys: [], staff: []]\n"
     )
     documents = {
-        "own": text + "x-wso2-cors: {}",
-        "listed": text + "x-wso2-cors: {accessControlAllowHeaders: [x-other]}",
+        "own": text + "x-wso2-cors: {accessControlAllowOrigins: ['*']}",
+        "listed": text + "x-wso2-cors: {accessControlAllowOrigins: ['*'], accessControlAllowHeaders: [x-other]}",
     }
     policy = {"name": "company", "defaults": {"cors": {"allowOrigins": ["*"]}}}
     gateway = serve(world, text, documents, api={"authHeader": {"name": "X-Token"}, "apiPolicies": [policy]})

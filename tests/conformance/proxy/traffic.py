@@ -70,7 +70,8 @@ def source_ranges_are_checked_before_credentials_and_limits(world, _):
     ranges = "x-apim-source-ranges: {allow: [10.0.0.0/8, '2001:db8::/32', 127.0.0.2], deny: [10.9.0.0/16]}\n"
     gateway = serve(
         world,
-        ranges + "x-wso2-cors: {}\nx-wso2-throttling-tier: two\npaths: {/x: {get: {security: [staff: [], keys: []]}}}",
+        ranges
+        + "x-wso2-cors: {accessControlAllowOrigins: ['*']}\nx-wso2-throttling-tier: two\npaths: {/x: {get: {security: [staff: [], keys: []]}}}",
         environment={"GATEWAY_TRUSTED_PROXIES": "1"},
         policies={"resourcePolicies": [{"two": daily(2)}]},
     )

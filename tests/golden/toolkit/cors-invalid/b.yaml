@@ -4,5 +4,6 @@ x-wso2-basePath: /other
 x-wso2-production-endpoints: {urls: [http://products]}
 x-wso2-cors:
   accessControlAllowCredentials: true
+  accessControlAllowOrigins: ["*"]
 paths:
   /a: {get: {}}

@@ -258,7 +258,7 @@ test_the_guide_for_leaks_lets_only_a_locked_out_caller_pass() {
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
-	cat apis/store.yaml - <<<'x-wso2-cors: {}' >cors.yaml
+	cat apis/store.yaml - <<<'x-wso2-cors: {accessControlAllowOrigins: ["*"]}' >cors.yaml
 	fails_with 1 'browsers lose an origin' toolkit diff cors.yaml apis/store.yaml
 	sed '/^paths:/q' apis/store.yaml >head.yaml
 	cat head.yaml - <<<'  /m: {get: {x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}}}' >mock.yaml
@@ -351,7 +351,7 @@ s,^paths:,&\n  /{x}/new: {get: {}}\n  /orders/{y}/z: {get: {}},|
 s/    delete:/    options: {}\n&/|SecurityChanged
 s/allOf/additionalProperties: false, &/|PropertyRemoved,ValuesNarrowed
 s/version: v1/version: v2/|IdentityChanged
-$ax-wso2-cors: {}|BehaviorChanged
+$ax-wso2-cors: {accessControlAllowOrigins: ['*']}|BehaviorChanged
 $ax-wso2-response-cache: {enabled: true}|BehaviorChanged
 $ax-apim-request-hook: tenant.lua|BehaviorChanged
 $ax-wso2-owner: team|

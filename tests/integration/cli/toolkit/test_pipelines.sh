@@ -175,7 +175,7 @@ s/delete: {/&x-wso2-throttling-tier: "", /|PolicyNotFound
 $ax-wso2-response-cache: {cacheTimeoutInSeconds: 5}|UnknownValue
 $ax-wso2-response-cache: {enabled: true, cacheTimeoutSeconds: 5}|UnknownField
 $ax-wso2-response-cache: {enabled: false, cacheTimeoutInSeconds: 5}|
-$ax-wso2-cors: {accessControlAllowMethods: [GET], access-control-allow-methods: [PUT]}|DuplicateName
+$ax-wso2-cors: {accessControlAllowOrigins: ['*'], accessControlAllowMethods: [GET], access-control-allow-methods: [PUT]}|DuplicateName
 $ax-wso2-endpoints: [e: {urls: ['http://one']}, e: {urls: ['http://two']}]|DuplicateName
 $aservers: [url: 'http://u:sesame@unused']|PasswordInDocument
 $aservers: [{url: 'http://{login}@unused', variables: {login: {default: 'u:sesame'}}}]|PasswordInDocument

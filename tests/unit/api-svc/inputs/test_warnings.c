@@ -85,7 +85,7 @@ static void a_password_is_said_before_a_thousand_trifles(void **state UNUSED)
 	struct plan *p;
 
 	str_init(&s, a, 65536);
-	str_add(&s, "x-wso2-cors: {corsConfigurationEnabled: true");
+	str_add(&s, "x-wso2-cors: {corsConfigurationEnabled: false");
 	for (int i = 0; i < 100; i++)
 		str_addf(&s, ", unknown%d: 1", i);
 	str_add(&s, "}, x-wso2-sandbox-endpoints: {urls: ['http://b'], securityConfig: "
