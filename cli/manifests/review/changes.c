@@ -2,6 +2,7 @@
 
 #include "cli/manifests/review/calls.h"
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/tokens.h"
 #include "cli/manifests/review/trusted_headers.h"
 
@@ -17,6 +18,8 @@ void changes_of_security(struct review *r, const struct security *s)
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
 	trusted_headers_review(r, in, contract);
-	if (contract)
-		calls_review(r, contract);
+	if (!contract)
+		return;
+	calls_review(r, contract);
+	guards_review(r, in);
 }
