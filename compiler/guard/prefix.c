@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/guard/fall.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/table.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"

@@ -5,6 +5,7 @@
 
 #include "compiler/guard/fall.h"
 #include "compiler/guard/pair.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/wider.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/last_slash.h"
