@@ -21,6 +21,15 @@ static bool is_keeper(const struct world *w, const struct vec *all)
 	return keeper && w->root && str_eq(keeper->object.policy.name, w->root_ref.name);
 }
 
+/* The keeper's status changes with the edit of any object, so depending on it would reconcile all
+ * claimants of its alias each time. Its name and list are in KEEPER_CONFIG_MAP instead. */
+static void rival_need(
+	const struct world *w, const struct vec *all, const char *name, struct needs *n)
+{
+	if (!str_eq(name, live_keeper(all)->object.policy.name))
+		need_input(n, KIND_RATE_LIMITING, w->root_ref.ns, name);
+}
+
 /* The documents are read before the list: what is rendered from the list is then written only if
  * nobody rendered a newer list in between (the document's resourceVersion is the precondition). */
 void ratelimit_needs(const struct world *w, struct needs *n)
@@ -46,9 +55,9 @@ void ratelimit_needs(const struct world *w, struct needs *n)
 	self = w->root ? live_find(&all, w->root_ref.name) : NULL;
 	if (!self || !self->alias)
 		return;
-	need_input(n, KIND_RATE_LIMITING, ns, self->alias);
+	rival_need(w, &all, self->alias, n);
 	if (self->lost_to)
-		need_input(n, KIND_RATE_LIMITING, ns, self->lost_to->object.policy.name);
+		rival_need(w, &all, self->lost_to->object.policy.name, n);
 }
 
 static void apply(
@@ -60,6 +69,9 @@ static void apply(
 		map);
 
 	json_set_str(p->arena, json_sub(p->arena, body, "data"), key, text);
+	if (str_eq(map, KEEPER_CONFIG_MAP))
+		json_set_str(p->arena, json_sub(p->arena, body, "data"), "list",
+			policy_list_key(live_keeper(all)->object.list));
 	if (str_eq(map, POLICIES_CONFIG_MAP))
 		json_set_str(p->arena,
 			json_sub(p->arena, json_sub(p->arena, body, "metadata"), "annotations"),

@@ -162,6 +162,7 @@ static void one_that_lost_its_short_name_looks_again_when_the_first_changes(void
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct test_world *t = test_world_new(a);
 
+	add(t, "keeper", 1);
 	add(t, "five-first", 5);
 	add(t, "five-second", 6);
 	(void)look_at(t, "five-second");
@@ -170,6 +171,25 @@ static void one_that_lost_its_short_name_looks_again_when_the_first_changes(void
 	(void)look_at(t, "five-first");
 	assert_false(asks_for(t, KIND_RATE_LIMITING, "five-second", REF_INPUT));
 	assert_true(asks_for(t, KIND_RATE_LIMITING, "five", REF_INPUT));
+}
+
+static void the_keepers_config_map_stands_in_for_it_as_a_rival(void **state UNUSED)
+{
+	for (int has_full_name = 0; has_full_name < 2; has_full_name++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct test_world *t = test_world_new(a);
+		const char *keeper = has_full_name ? "five" : "five-first";
+
+		add(t, keeper, 5);
+		add(t, "five-second", 6);
+		const struct json *map = test_applied(
+			look_at(t, "five-second"), KIND_CONFIG_MAP, "policy-configmap-keeper");
+
+		assert_false(asks_for(t, KIND_RATE_LIMITING, keeper, REF_INPUT));
+		assert_true(asks_for(t, KIND_CONFIG_MAP, "policy-configmap-keeper", REF_INPUT));
+		assert_string_equal(
+			json_get_str(json_get(map, "data"), "list"), "resourcePolicies");
+	}
 }
 
 static unsigned int flags_of(const struct plan *p, const char *map)
@@ -253,6 +273,7 @@ int main(void)
 		cmocka_unit_test(a_full_name_goes_before_a_short_one),
 		cmocka_unit_test(a_short_name_passes_on_when_its_first_goes),
 		cmocka_unit_test(one_that_lost_its_short_name_looks_again_when_the_first_changes),
+		cmocka_unit_test(the_keepers_config_map_stands_in_for_it_as_a_rival),
 		cmocka_unit_test(only_the_oldest_records_the_document),
 		cmocka_unit_test(what_tokens_name_is_written_twice_while_there_is_any),
 		cmocka_unit_test(who_is_the_keeper_is_written_once),
