@@ -51,6 +51,9 @@ struct caller {
 	/* The OpenID account, as a stored person without its groups (people/person.h). It is NULL
 	 * for the built-in user. */
 	const struct json *account;
+	/* Identifies the password or personal token that the caller has sent, or that obtained the
+	 * REST token. It is NULL for a session. */
+	const char *password_mac;
 	const char *suspension; /* its reason, or NULL if the caller is not suspended */
 };
 

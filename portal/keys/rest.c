@@ -105,7 +105,7 @@ static int64_t min_of(int64_t x, int64_t y)
 }
 
 /* Issues an access token and a refresh token. `grant` is the refresh token's content: {user, role,
- * account, groups, scope, client, grant, serial, end}. */
+ * account, password, groups, scope, client, grant, serial, end}. */
 static bool issue(struct txn *t, const struct json *grant, const char *scope, int64_t life_s,
 	struct rest_tokens *ret)
 {
@@ -133,6 +133,7 @@ bool rest_grant(struct txn *t, const char *client, const struct caller *caller, 
 		json_of_texts(t->arena, &caller->groups), scope, client, txn_uuid(t),
 		t->now_s + REST_GRANT_LIFE_S);
 	json_set(t->arena, grant, "account", json_dup(t->arena, caller->account));
+	json_set_str(t->arena, grant, "password", caller->password_mac);
 	return issue(t, grant, scope, life_s, ret);
 }
 
@@ -178,6 +179,7 @@ bool rest_token_read(struct txn *t, const char *text, struct caller *ret)
 		.groups = json_texts(t->arena, json_get(token, "groups")),
 		.role = (enum role)(ROLE_BASE + json_get_int(token, "role", 0)),
 		.account = json_get(token, "account"),
+		.password_mac = json_get_str(token, "password"),
 		.scope = json_get_str(token, "scope") };
 	return true;
 }

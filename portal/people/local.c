@@ -8,6 +8,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/portal.h"
+#include "portal/keys/seal.h"
 #include "portal/people/binding.h"
 #include "portal/people/people.h"
 #include "portal/people/settings.h"
@@ -60,6 +61,11 @@ bool local_user_get(struct txn *t, struct local_user *ret)
 	*ret = (struct local_user){ secret_entry_read(t, secret, "username"),
 		secret_entry_read(t, secret, "password") };
 	return true;
+}
+
+const char *local_password_mac(struct txn *t, const struct local_user *local)
+{
+	return seal_mac(t, "password of the local user", local->password);
 }
 
 bool secret_eq(const char *x, const char *y)

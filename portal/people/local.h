@@ -16,6 +16,10 @@ struct local_user {
  * Returns false if an object has to be read first (see txn_get). */
 bool local_user_get(struct txn *t, struct local_user *ret) MUST_CHECK;
 
+/* Returns a value that changes with the password but does not reveal it. Returns NULL if the
+ * handler must return (see txn.h). */
+const char *local_password_mac(struct txn *t, const struct local_user *local);
+
 /* Returns 192 random bits as 32 characters of base64url. */
 char *secret_new(struct txn *t);
 

@@ -1,11 +1,14 @@
-/* Checks passwords and personal tokens, with a backoff against guessing. See people.h. */
+/* Checks passwords and personal tokens, with a backoff against guessing, and the REST tokens that
+ * they have obtained. See people.h. */
 #include <string.h>
 
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
+#include "portal/keys/rest.h"
 #include "portal/people/guesses.h"
 #include "portal/people/local.h"
 #include "portal/people/people.h"
+#include "portal/people/person.h"
 #include "portal/people/personal.h"
 
 /* Returns this replica's table of wrong guesses. The local user has a table of its own: guesses for
@@ -32,8 +35,10 @@ static bool credentials_are_valid(struct txn *t, const struct local_user *local,
 {
 	if (!matches_local_user(local, user, password))
 		return accepts_tokens && personal_check(t, user, password, ret);
-	*ret = (struct caller){ .user = local->name, .role = ROLE_ADMIN };
-	return true;
+	*ret = (struct caller){ .user = local->name,
+		.role = ROLE_ADMIN,
+		.password_mac = local_password_mac(t, local) };
+	return ret->password_mac != NULL;
 }
 
 static enum people_result check_with_backoff(struct txn *t, const char *user, const char *password,
@@ -77,4 +82,28 @@ enum people_result people_local_password(
 	struct caller ignored;
 
 	return check_with_backoff(t, user, password, false, &ignored, ret_wait_s);
+}
+
+/* ---- REST tokens ---- */
+
+static bool local_password_is_current(struct txn *t, const struct caller *c)
+{
+	struct local_user local;
+
+	return !c->account && local_user_get(t, &local) && str_eq(c->user, local.name) &&
+	       str_eq(local_password_mac(t, &local), c->password_mac);
+}
+
+bool people_token(struct txn *t, const char *token, struct caller *ret)
+{
+	if (!rest_token_read(t, token, ret))
+		return false;
+	/* The grants of earlier releases do not name their password, and expire within a day. */
+	if (ret->password_mac && !local_password_is_current(t, ret) &&
+		!personal_is_valid(t, ret->user, ret->password_mac))
+		return false;
+	/* Only the built-in user is an administrator without being in a group. */
+	const bool is_local = !ret->account && ret->role == ROLE_ADMIN && ret->groups.n == 0;
+
+	return is_local || person_resolve(t, ret);
 }

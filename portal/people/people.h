@@ -22,8 +22,7 @@ struct route_table;
 
 #define PEOPLE_ADMIN_SECRET "wso2apim-admin"
 
-/* Implements route_identify_fn. Fills t->caller from the session cookie or from a REST token
- * (SEAL_REST_TOKEN with members user, account, role, groups, scope). */
+/* Implements route_identify_fn. Fills t->caller from the session cookie or from a REST token. */
 bool people_identify(struct txn *t);
 
 enum {
@@ -51,6 +50,11 @@ enum people_result people_password(struct txn *t, const char *user, const char *
  * pages. */
 enum people_result people_local_password(
 	struct txn *t, const char *user, const char *password, int64_t *ret_wait_s) MUST_CHECK;
+
+/* Finds the caller of a REST access token, with their present role and groups. Returns false if the
+ * token is invalid, if the password or personal token that obtained it no longer works, or if
+ * t->incomplete is set. */
+bool people_token(struct txn *t, const char *token, struct caller *ret) MUST_CHECK;
 
 /* Creates the local user's Secret and the binding of its name, if they are missing. This is a
  * background task. */

@@ -9,6 +9,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/keys/seal.h"
@@ -166,17 +167,39 @@ bool personal_renew(struct txn *t, const char *user, const struct json *session)
 
 /* ---- checking a token ---- */
 
+/* Checks the token with that id in a user's ConfigMap, which may be NULL. */
+static bool stored_token_check(struct txn *t, const struct json *object, const char *user,
+	const char *id, struct caller *ret)
+{
+	const struct personal_token *token =
+		read_token(t->arena, id, json_get_str(json_get(object, "data"), id));
+
+	if (token->expires_s <= t->now_s || !session_read(t, token->session, ret))
+		return false;
+	ret->password_mac = id;
+	return str_eq(ret->user, user);
+}
+
 bool personal_check(struct txn *t, const char *user, const char *token, struct caller *ret)
 {
-	struct vec all;
+	const struct json *object;
 	const char *id;
 
 	/* A password without the prefix causes no request to the API server. */
-	if (!str_starts(token, PERSONAL_PREFIX) || !(id = mac(t, token)) ||
-		!personal_list(t, user, &all))
+	if (!str_starts(token, PERSONAL_PREFIX) || !(id = mac(t, token)))
 		return false;
-	vec_foreach (const struct personal_token *, known, &all)
-		if (str_eq(known->id, id))
-			return session_read(t, known->session, ret) && str_eq(ret->user, user);
-	return false;
+	return config_map_read(t, user, &object) && stored_token_check(t, object, user, id, ret);
+}
+
+bool personal_is_valid(struct txn *t, const char *user, const char *id)
+{
+	const struct json *object =
+		indexer_get(t->portal->settings, t->arena, t->portal->ns, personal_object(t, user));
+	struct caller ignored;
+
+	if (stored_token_check(t, object, user, id, &ignored))
+		return true;
+	/* Another replica may just have created or renewed the token. */
+	return config_map_read(t, user, &object) &&
+	       stored_token_check(t, object, user, id, &ignored);
 }

@@ -58,4 +58,8 @@ bool personal_renew(struct txn *t, const char *user, const struct json *session)
 bool personal_check(
 	struct txn *t, const char *user, const char *token, struct caller *ret) MUST_CHECK;
 
+/* Works like personal_check for a token's id. This runs for each request with a REST token, so it
+ * prefers the cache, which learns of a revocation by another replica a moment later. */
+bool personal_is_valid(struct txn *t, const char *user, const char *id) MUST_CHECK;
+
 #endif

@@ -10,7 +10,6 @@
 #include "portal/core/portal.h"
 #include "portal/keys/grant.h"
 #include "portal/keys/marks.h"
-#include "portal/keys/rest.h"
 #include "portal/keys/seal.h"
 #include "portal/people/binding.h"
 #include "portal/people/local.h"
@@ -35,18 +34,12 @@ bool session_begin(struct txn *t, const struct json *person)
 	return text != NULL;
 }
 
-/* Returns a value that changes with the password but does not reveal it. */
-static const char *password_mac(struct txn *t, const struct local_user *local)
-{
-	return seal_mac(t, "password of the local user", local->password);
-}
-
 bool session_begin_local(struct txn *t)
 {
 	struct local_user local;
 	const char *mac;
 
-	if (!local_user_get(t, &local) || !(mac = password_mac(t, &local)))
+	if (!local_user_get(t, &local) || !(mac = local_password_mac(t, &local)))
 		return false;
 	return session_begin(
 		t, json_format(t->arena, "{'user':%s,'password':%s}", local.name, mac));
@@ -86,7 +79,7 @@ bool session_read(struct txn *t, const struct json *session, struct caller *ret)
 	/* Only the built-in user's session has a password MAC. All others come from OpenID. */
 	if (!mac)
 		return person_read(t, session, ret);
-	if (!local_user_get(t, &local) || !str_eq(password_mac(t, &local), mac))
+	if (!local_user_get(t, &local) || !str_eq(local_password_mac(t, &local), mac))
 		return false;
 	*ret = (struct caller){ .user = local.name, .role = ROLE_ADMIN };
 	return true;
@@ -156,20 +149,11 @@ static bool identify_session(struct txn *t)
 	return true;
 }
 
-/* Replaces the role and groups that a REST token was issued with by the present ones. */
-static bool token_caller_resolve(struct txn *t, struct caller *c)
-{
-	/* Only the built-in user is an administrator without being in a group. */
-	const bool is_local = !c->account && c->role == ROLE_ADMIN && c->groups.n == 0;
-
-	return is_local || person_resolve(t, c);
-}
-
 static bool identify_token(struct txn *t, const char *token)
 {
 	struct caller caller;
 
-	if (rest_token_read(t, token, &caller) && token_caller_resolve(t, &caller)) {
+	if (people_token(t, token, &caller)) {
 		t->caller = caller;
 		return true;
 	}

@@ -114,6 +114,19 @@ static void grant_password(struct txn *t, const struct oauth_client *c)
 	}
 }
 
+/* Works like rest_refresh, but refuses a grant whose new access token would not be accepted. */
+static enum rest_refresh tokens_refresh(
+	struct txn *t, const struct oauth_client *c, const char *token, struct rest_tokens *ret)
+{
+	const enum rest_refresh result =
+		rest_refresh(t, c->id, token, oauth_field(t, "scope"), requested_life_s(t), ret);
+	struct caller caller;
+
+	if (result != REFRESH_OK || people_token(t, ret->access, &caller))
+		return result;
+	return t->incomplete ? REFRESH_LATER : REFRESH_INVALID;
+}
+
 static void grant_refresh(struct txn *t, const struct oauth_client *c)
 {
 	const char *token = oauth_field(t, "refresh_token");
@@ -123,8 +136,7 @@ static void grant_refresh(struct txn *t, const struct oauth_client *c)
 		oauth_refuse(t, 400, "invalid_request", "refresh_token is missing");
 		return;
 	}
-	switch (rest_refresh(
-		t, c->id, token, oauth_field(t, "scope"), requested_life_s(t), &tokens)) {
+	switch (tokens_refresh(t, c, token, &tokens)) {
 	case REFRESH_OK:
 		reply_tokens(t, &tokens);
 		break;

@@ -2,6 +2,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/route.h"
+#include "portal/keys/rest.h"
 #include "portal/people/people.h"
 #include "portal/people/personal.h"
 #include "portal/people/session.h"
@@ -215,6 +216,56 @@ static void tokens_of_the_local_user_end_with_its_password(void **state)
 	assert_int_equal(check(s, try, "10.4.0.5", "admin", token), PEOPLE_WRONG);
 }
 
+static struct rest_tokens rest_tokens;
+
+static void rest_token_grant(struct txn *t)
+{
+	try(t);
+	if (!t->incomplete)
+		assert_true(
+			rest_grant(t, "client", &caller, NULL, REST_GRANT_LIFE_S, &rest_tokens));
+}
+
+static void rest_token_try(struct txn *t)
+{
+	t->response.status = people_token(t, rest_tokens.access, &caller) ? 200 : 401;
+}
+
+static void rest_token_ends_when_its_personal_token_expires(void **state)
+{
+	struct scene *s = *state;
+
+	sign_in(s, sign_in_ann, "makers");
+	const char *token = new_token(s, "laptop");
+
+	s->memory.now_ms += 30 * 86400 * 1000LL - 1000;
+	assert_int_equal(check(s, rest_token_grant, "10.4.0.6", "ann", token), PEOPLE_OK);
+	/* Another replica may not have the personal token in its cache yet. */
+	portal_cache_object(&s->portal,
+		(struct ref){ KIND_CONFIG_MAP, "wso2",
+			personal_object(&(struct txn){ .arena = s->a }, "ann") },
+		NULL);
+	assert_int_equal(scene_run(s, rest_token_try).response.status, 200);
+	s->memory.now_ms += 1000;
+	assert_int_equal(scene_run(s, rest_token_try).response.status, 401);
+}
+
+static void rest_token_of_a_local_personal_token_ends_with_the_password(void **state)
+{
+	struct scene *s = *state;
+
+	sign_in(s, sign_in_local, "");
+	assert_int_equal(
+		check(s, rest_token_grant, "10.4.0.7", "admin", new_token(s, "job")), PEOPLE_OK);
+	assert_int_equal(scene_run(s, rest_token_try).response.status, 200);
+	memory_put(&s->memory,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2','name':'wso2apim-admin'},"
+		"'data':{'username':'YWRtaW4=','password':''}}");
+	portal_cache_object(
+		&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" }, NULL);
+	assert_int_equal(scene_run(s, rest_token_try).response.status, 401);
+}
+
 static void form_is_checked(void **state)
 {
 	struct scene *s = *state;
@@ -269,6 +320,8 @@ int main(void)
 		TEST(token_expires),
 		TEST(token_has_the_groups_of_the_last_sign_in),
 		TEST(tokens_of_the_local_user_end_with_its_password),
+		TEST(rest_token_ends_when_its_personal_token_expires),
+		TEST(rest_token_of_a_local_personal_token_ends_with_the_password),
 		TEST(form_is_checked),
 		TEST(name_is_measured_in_characters),
 		TEST(page_is_for_people_who_have_signed_in),
