@@ -78,6 +78,7 @@ spec:
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                       revokedBefore: {type: integer, format: int64, description: A Unix time that is part of the ids of new tokens. It rises whenever all tokens are revoked.}
+                      endedBelow: {type: integer, format: int64, description: The secrets below this generation are either listed or have no valid token left.}
                       grants:
                         type: object
                         description: The scopes that the client's tokens have had, by the id of each API. The tokens are revoked if the owner loses one.

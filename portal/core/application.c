@@ -42,8 +42,26 @@ bool secret_is_live(const struct key_secret *s, int64_t now_s)
 	return s->expires_s == 0 || now_s < s->expires_s;
 }
 
+const struct key_secret *key_find_secret(const struct client_key *k, int64_t generation)
+{
+	for (size_t i = 0; i < k->n_secrets; i++)
+		if (k->secrets[i].generation == generation)
+			return &k->secrets[i];
+	return NULL;
+}
+
+int64_t key_current_generation(const struct client_key *k, int64_t now_s)
+{
+	for (size_t i = k->n_secrets; i > 0; i--)
+		if (secret_is_live(&k->secrets[i - 1], now_s))
+			return k->secrets[i - 1].generation;
+	return k->n_secrets > 0 ? k->secrets[k->n_secrets - 1].generation : k->generation;
+}
+
 void key_remove_secret(struct client_key *k, size_t i)
 {
+	if (k->secrets[i].generation < k->ended_below)
+		k->ended_below = k->secrets[i].generation;
 	k->n_secrets--;
 	memmove(&k->secrets[i], &k->secrets[i + 1], (k->n_secrets - i) * sizeof(k->secrets[0]));
 }
@@ -85,6 +103,7 @@ void key_advance_id(struct client_key *k, int64_t now_s)
 	 * the ids are consecutive, so that one mark revokes them all. */
 	k->revoked_before_s = now_s - k->revoked_before_s > DAY_S ? now_s : k->revoked_before_s + 1;
 	k->grants = NULL;
+	k->ended_below = k->generation;
 }
 
 const char *secret_id(
@@ -133,6 +152,7 @@ static void decode_key(struct arena *a, const struct json *k, struct client_key 
 		.callback = text_or(k, "callbackUrl", ""),
 		.groups = json_texts(a, json_get(k, "ownerGroups")),
 		.revoked_before_s = json_get_int(k, "revokedBefore", 0),
+		.ended_below = json_get_int(k, "endedBelow", 0),
 		.grants = json_get(k, "grants") };
 	decode_secrets(k, ret);
 }
@@ -251,6 +271,8 @@ static struct json *key_json(struct arena *a, enum key_type type, const struct c
 		k->groups.n > 0 ? json_of_texts(a, &k->groups) : NULL);
 	if (k->revoked_before_s > 0)
 		json_set_int(a, json, "revokedBefore", k->revoked_before_s);
+	if (k->ended_below > 0)
+		json_set_int(a, json, "endedBelow", k->ended_below);
 	json_set(a, json, "grants", json_dup(a, k->grants));
 	return json;
 }

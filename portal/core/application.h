@@ -58,6 +58,9 @@ struct client_key {
 	int64_t generation;			    /* of the latest secret */
 	struct key_secret secrets[KEY_MAX_SECRETS]; /* not revoked, oldest first */
 	size_t n_secrets;
+	/* The secrets below this generation are either listed above, or have no valid token left.
+	 */
+	int64_t ended_below;
 	int64_t validity_s;   /* the lifetime of its tokens */
 	const char *callback; /* the OAuth callback URL */
 	/* The owner's groups (const char *) when a secret last changed. They decide on scopes
@@ -71,17 +74,26 @@ struct client_key {
 
 bool secret_is_live(const struct key_secret *s, int64_t now_s);
 
+/* Returns the listed secret with that generation, or NULL. */
+const struct key_secret *key_find_secret(const struct client_key *k, int64_t generation);
+
+/* Returns the generation of the newest live secret. If there is none, it returns that of the newest
+ * listed secret, or else the last generation. */
+int64_t key_current_generation(const struct client_key *k, int64_t now_s);
+
 /* Adds a secret, replacing an expired one if necessary. Returns false if the client already has
  * KEY_MAX_SECRETS live secrets. */
 bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s);
+
+/* Removes a secret from the list. Its tokens stay valid until the next client_secret_revoke. */
 void key_remove_secret(struct client_key *k, size_t i);
 
 /* Adds a secret that never expires. The newest earlier secret remains valid for at most
  * SECRET_GRACE_S. */
 void key_replace_secret(struct client_key *k, int64_t now_s);
 
-/* Increases revoked_before_s, even if this is called twice in one second. Token ids depend on that
- * value, so new tokens get an id that has not been revoked. */
+/* Call this after revoking all tokens. It increases revoked_before_s, even if it is called twice in
+ * one second. Token ids depend on that value, so new tokens get an id that has not been revoked. */
 void key_advance_id(struct client_key *k, int64_t now_s);
 
 /* An API key. Unlike an access token, it is long-lived. */

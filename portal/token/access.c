@@ -68,12 +68,18 @@ static char *access_new_id(
 
 /* ---- issuing ---- */
 
-static int64_t life_of(const struct client_key *k, const struct access_request *request)
+static int64_t life_of(
+	const struct client_key *k, int64_t generation, int64_t requested_s, int64_t now_s)
 {
-	int64_t life_s = request->life_s > 0 ? request->life_s : k->validity_s;
+	const struct key_secret *secret = key_find_secret(k, generation);
+	int64_t life_s = requested_s > 0 ? requested_s : k->validity_s;
 
 	/* WSO2 uses -1 for a token that never expires. */
-	return life_s <= 0 || life_s > ACCESS_MAX_LIFE_S ? ACCESS_MAX_LIFE_S : life_s;
+	if (life_s <= 0 || life_s > ACCESS_MAX_LIFE_S)
+		life_s = ACCESS_MAX_LIFE_S;
+	if (secret && secret->expires_s > now_s && secret->expires_s - now_s < life_s)
+		return secret->expires_s - now_s;
+	return life_s;
 }
 
 static char *opaque_token_make(struct txn *t, const char *client,
@@ -103,13 +109,15 @@ static bool token_make(struct txn *t, struct application *app, enum key_type typ
 {
 	const struct keyring *k = keyring_get(t);
 	struct client_key *key = &app->keys[type];
-	const char *jti = k ? access_new_id(t, app, type, request->generation) : NULL;
+	const int64_t generation = request->generation > 0 ? request->generation
+							   : key_current_generation(key, t->now_s);
+	const char *jti = k ? access_new_id(t, app, type, generation) : NULL;
 	struct vec apis = claims_apis(t, app, type, &request->resources);
 	struct json *claims;
 
 	if (!jti)
 		return false;
-	ret->expires_in_s = life_of(key, request);
+	ret->expires_in_s = life_of(key, generation, request->life_s, t->now_s);
 	ret->scope = claims_scope(t, app, type, &apis, request->scope);
 	apis = claims_apis_with_scope(t, &apis, ret->scope);
 	grants_record(t, key, &apis, ret->scope);
@@ -140,10 +148,7 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 bool access_token_issue(struct txn *t, struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret)
 {
-	return token_make(t, app, type,
-		&(struct access_request){
-			.scope = scope, .generation = app->keys[type].generation },
-		ret);
+	return token_make(t, app, type, &(struct access_request){ .scope = scope }, ret);
 }
 
 bool access_has_resource(

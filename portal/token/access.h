@@ -36,7 +36,8 @@ struct access_request {
 	/* The URLs (const char *) of the APIs that the token is for (RFC 8707). Empty means all. */
 	struct vec resources;
 	int64_t life_s; /* 0 for the key's default lifetime */
-	/* The serial number of a client secret, or 0. Revoking that secret revokes the token. */
+	/* The serial number of a client secret, or 0 for key_current_generation. The token does not
+	 * outlast the secret's present expiry, and is revoked with it. */
 	int64_t generation;
 };
 

@@ -20,13 +20,7 @@ static char *secret_of(
 
 char *client_secret(struct txn *t, const struct application *app, enum key_type type)
 {
-	const struct client_key *k = &app->keys[type];
-	int64_t generation = k->generation;
-
-	for (size_t i = 0; i < k->n_secrets; i++)
-		if (secret_is_live(&k->secrets[i], t->now_s))
-			generation = k->secrets[i].generation;
-	return secret_of(t, app, type, generation);
+	return secret_of(t, app, type, key_current_generation(&app->keys[type], t->now_s));
 }
 
 static bool is_equal(const char *expected, const char *secret)

@@ -146,8 +146,8 @@ void rest_token_generate(struct txn *t)
 			"revokeToken is not supported here: send that token to /oauth2/revoke");
 		return;
 	}
-	/* If a secret was sent, record its generation (its serial number), so that revoking the
-	 * secret also revokes the token. A wrong secret has the generation 0. */
+	/* The token ends with the secret that was sent, or else with the newest one. A wrong secret
+	 * has the generation 0. */
 	if (!str_empty(secret) &&
 		!(request.generation = client_secret_generation(t, &app, type, secret))) {
 		if (!t->incomplete) /* otherwise the handler runs again (txn.h) */

@@ -24,18 +24,29 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 	return true;
 }
 
+static bool generation_revoke(
+	struct txn *t, const struct application *app, enum key_type type, int64_t generation)
+{
+	const char *tokens = arena_printf(
+		t->arena, "%s.%lld.*", access_key_id(t, app, type), (long long)generation);
+
+	return denylist_add(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
+}
+
 bool client_secret_revoke(struct txn *t, struct application *app, enum key_type type, size_t i)
 {
 	struct client_key *k = &app->keys[type];
-	const char *tokens = arena_printf(t->arena, "%s.%lld.*", access_key_id(t, app, type),
-		(long long)k->secrets[i].generation);
+	const int64_t revoked = k->secrets[i].generation;
+	const int64_t first = k->ended_below;
 
 	key_remove_secret(k, i);
-	/* Revoke all of the key's tokens, because tokens from its earlier secrets may still be
-	 * valid. */
-	if (k->n_secrets == 0)
+	if (k->n_secrets == 0 || k->generation - first > DENYLIST_MAX_TOKENS)
 		return client_tokens_revoke(t, app, type);
-	return denylist_add(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
+	for (int64_t generation = first; generation <= k->generation; generation++)
+		if (!key_find_secret(k, generation) && !generation_revoke(t, app, type, generation))
+			return false;
+	k->ended_below = k->generation;
+	return revoked >= first || generation_revoke(t, app, type, revoked);
 }
 
 /* ---- POST /oauth2/revoke (RFC 7009) ---- */

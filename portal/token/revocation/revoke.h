@@ -14,7 +14,8 @@ struct txn;
  * that existed when they were issued. */
 bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type) MUST_CHECK;
 
-/* Revokes the key's secret at index i, and the tokens that were obtained with it. */
+/* Revokes the key's secret at index i, its tokens, and those of the secrets that the key no longer
+ * lists, because their owner has no other way to revoke them. */
 bool client_secret_revoke(
 	struct txn *t, struct application *app, enum key_type type, size_t i) MUST_CHECK;
 

@@ -1,5 +1,6 @@
 /* Two secrets at a time, each with its own end and its own tokens. */
 #include "portal/core/application.h"
+#include "portal/token/revocation/denylist.h"
 #include "tests/support/live.h"
 #include "tests/unit/portal/rest/scene.h"
 
@@ -149,6 +150,70 @@ static void last_secret_ends_the_tokens_that_a_person_got_without_one(void **sta
 	assert_false(is_active(s, add(s, app, "{}").json, token));
 }
 
+static const struct json *regenerate(struct scene *s, const char *app)
+{
+	return ask(s, "POST",
+		arena_printf(s->a,
+			"/api/am/store/v1/applications/%s/keys/PRODUCTION/regenerate-secret", app),
+		"{}")
+		.json;
+}
+
+static const struct json *oldest_key(struct scene *s, const char *app)
+{
+	const char *path = arena_printf(s->a, "/api/portal/v1/applications/%s", app);
+
+	return json_first(json_get(ask(s, "GET", path, NULL).json, "keys"));
+}
+
+static void daily_rotation_never_ends_the_tokens_of_the_new_secret(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *former = add(s, app, "{}").json;
+
+	for (int day = 0; day < DENYLIST_MAX_TOKENS + 10; day++) {
+		const struct json *next = add(s, app, "{}").json;
+		const char *token = day > DENYLIST_MAX_TOKENS ? token_of(s, next) : NULL;
+
+		assert_int_equal(revoke_key(s, app, former), 204);
+		assert_true(!token || is_active(s, next, token));
+		former = next;
+		s->memory.now_ms += 86400 * 1000LL;
+	}
+}
+
+static void more_unlisted_secrets_than_marks_end_all_tokens(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *newest = add(s, app, "{}").json;
+	const char *token = token_of(s, newest);
+
+	for (int i = 0; i < DENYLIST_MAX_TOKENS + 10; i++)
+		newest = regenerate(s, app);
+	assert_true(is_active(s, newest, token));
+	assert_int_equal(revoke_key(s, app, oldest_key(s, app)), 204);
+	assert_false(is_active(s, newest, token));
+	assert_true(is_active(s, newest, token_of(s, newest)));
+}
+
+static void secret_that_outlasted_a_revocation_is_not_forgotten(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *lasting = add(s, app, "{}").json;
+	const char *token = token_of(s, lasting);
+
+	assert_int_equal(revoke_key(s, app, add(s, app, "{}").json), 204);
+	(void)regenerate(s, app);
+	const struct json *newest = regenerate(s, app);
+
+	assert_true(is_active(s, newest, token));
+	assert_int_equal(revoke_key(s, app, oldest_key(s, app)), 204);
+	assert_false(is_active(s, newest, token));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -158,6 +223,9 @@ int main(void)
 		SCENE_TEST(keys_are_listed_without_secrets_and_revoked_by_id),
 		SCENE_TEST(last_secret_ends_the_tokens_of_earlier_ones),
 		SCENE_TEST(last_secret_ends_the_tokens_that_a_person_got_without_one),
+		SCENE_TEST(daily_rotation_never_ends_the_tokens_of_the_new_secret),
+		SCENE_TEST(more_unlisted_secrets_than_marks_end_all_tokens),
+		SCENE_TEST(secret_that_outlasted_a_revocation_is_not_forgotten),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
