@@ -79,7 +79,7 @@ static void shared_keys_update(
 {
 	vec_foreach (struct security_policy_entry *, e, &policy->entries)
 		if (e->shared_key)
-			e->key = shared_key_refresh(w, s, e->shared_key, e->key);
+			e->key = shared_key_refresh(w, s, e->shared_key);
 }
 
 /* Returns whether the field `credentials` with this user name still means a user of the policy. If

@@ -98,8 +98,7 @@ static const struct security_entry *entry_find(
 	return NULL;
 }
 
-const char *shared_key_refresh(
-	const struct world *w, const struct security *s, const char *name, const char *last)
+const char *shared_key_refresh(const struct world *w, const struct security *s, const char *name)
 {
 	const struct security_entry *e = entry_find(w->arena, s, name);
 	struct findings ignored;
@@ -110,8 +109,6 @@ const char *shared_key_refresh(
 	const struct json *secret =
 		world_get(w, KIND_SECRET, w->root_ref.ns, e->shared_key->secret);
 
-	if (!secret)
-		return last;
 	findings_init(&ignored, w->arena);
 	stored.at = data_entry(w->arena, secret, e->shared_key->entry, &stored.n);
 	if (!stored.at || shared_key_convert(e, stored, &ignored, &key))

@@ -20,8 +20,7 @@ const char *shared_key_convert(
 	const struct security_entry *e, struct span stored, struct findings *f, struct span *ret);
 
 /* Returns the key `name` in base64 for a Security that is not Ready, or NULL if it is no longer
- * listed or its entry is missing or invalid. Returns `last` while its whole Secret is missing. */
-const char *shared_key_refresh(
-	const struct world *w, const struct security *s, const char *name, const char *last);
+ * listed, or if its Secret or entry is missing or invalid. */
+const char *shared_key_refresh(const struct world *w, const struct security *s, const char *name);
 
 #endif

@@ -175,8 +175,8 @@ static void keys_follow_their_secret_while_the_security_is_not_ready(void **stat
 		{ "type: JWT, sharedKey: {secret: env}", "A: " NEW ", B: " NEW, "none none" },
 		{ "type: basic, credentials: missing", "A: " NEW ", B: " NEW, "none none" },
 		{ "type: JTW, " BOTH, "B: " NEW, "none " NEW },
-		{ "type: JWT, " BOTH, NULL, OLD " " OLD },
-		{ "type: JWT, securityConfig: [" REF(B) "]", NULL, "none " OLD },
+		{ "type: JWT, " BOTH, NULL, "none none" },
+		{ "type: JWT, securityConfig: [" REF(B) "]", NULL, "none none" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
