@@ -1,5 +1,6 @@
 #include "portal/token/access.h"
 
+#include "gateway/core/auth/live/format.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
@@ -15,6 +16,7 @@
 #include "portal/token/client.h"
 #include "portal/token/grants.h"
 #include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/draft.h"
 
 enum {
 	/* Header, signature and dots take 600 bytes, and base64 turns three bytes into four. */
@@ -103,6 +105,23 @@ static void add_standard_claims(struct txn *t, struct json *claims, const char *
 	json_set_str(t->arena, claims, "jti", jti);
 }
 
+/* Names the blocked APIs (struct subscribed *) in a JWT, as far as they fit. After the block, their
+ * gateways answer this token with 401, so that its client fetches one that covers them. */
+static void add_blocked_apis(struct arena *a, struct json *claims, const struct vec *blocked)
+{
+	if (blocked->n == 0)
+		return;
+	size_t bytes = strlen(json_text(a, claims)) + strlen(",'" LIVE_BLOCKED_CLAIM "':[]");
+	struct json *keys = json_array(a);
+
+	vec_foreach (const struct subscribed *, s, blocked) {
+		bytes += LIVE_HASH_DIGITS + strlen("'',");
+		if (bytes <= MAX_CLAIMS)
+			json_add_str(a, keys, document_key(a, s->api));
+	}
+	json_set(a, claims, LIVE_BLOCKED_CLAIM, json_first(keys) ? keys : NULL);
+}
+
 /* Issues a token, and updates the key's id and grants in `app`. */
 static bool token_make(struct txn *t, struct application *app, enum key_type type,
 	const struct access_request *request, struct access_token *ret)
@@ -113,6 +132,7 @@ static bool token_make(struct txn *t, struct application *app, enum key_type typ
 							   : key_current_generation(key, t->now_s);
 	const char *jti = k ? access_new_id(t, app, type, generation) : NULL;
 	struct vec apis = claims_apis(t, app, type, &request->resources);
+	const struct vec blocked = claims_blocked_apis(t, app, type, &request->resources);
 	struct json *claims;
 
 	if (!jti)
@@ -122,12 +142,20 @@ static bool token_make(struct txn *t, struct application *app, enum key_type typ
 	apis = claims_apis_with_scope(t, &apis, ret->scope);
 	grants_record(t, key, &apis, ret->scope);
 	if (str_eq_nocase(app->token_type, "OAUTH")) { /* WSO2's name for opaque tokens */
+		const char *scope = ret->scope;
+
+		/* This token will cover a blocked API after the block, and then needs its scopes.
+		 * Until then, opaque_claims withholds them. */
+		if (blocked.n > 0)
+			scope = arena_printf(t->arena, "%s %s", scope,
+				claims_scope(t, app, type, &blocked, request->scope));
 		ret->text = opaque_token_make(t, client_id(t->arena, app->id, type), request, jti,
-			ret->scope, t->now_s + ret->expires_in_s);
+			scope, t->now_s + ret->expires_in_s);
 		return ret->text != NULL;
 	}
 	claims = claims_of(t, app, type, &apis, MAX_CLAIMS - OTHER_CLAIMS - strlen(ret->scope));
 	add_standard_claims(t, claims, jti, ret->scope, t->now_s, t->now_s + ret->expires_in_s);
+	add_blocked_apis(t->arena, claims, &blocked);
 	ret->text = signing_token(t->arena, &k->keys[KEYRING_CURRENT], claims);
 	return true;
 }

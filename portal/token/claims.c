@@ -68,8 +68,11 @@ static void insert_by_rank(struct arena *a, struct vec *apis, struct subscribed 
 	}
 }
 
-struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
-	const struct vec *resources)
+typedef bool subscription_filter_fn(const struct application *app, const struct subscription *s,
+	const struct entry *e, enum key_type type);
+
+static struct vec apis_select(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *resources, subscription_filter_fn *is_wanted)
 {
 	struct vec apis = { .n = 0 };
 
@@ -78,7 +81,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 		struct subscribed *found;
 
-		if (!e || e->state == STATE_RETIRED || !subscription_grants(app, s, e, type) ||
+		if (!e || e->state == STATE_RETIRED || !is_wanted(app, s, e, type) ||
 			!api_is_requested(t->arena, resources, e))
 			continue;
 		found = arena_alloc(t->arena, sizeof(*found));
@@ -88,7 +91,31 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 	return apis;
 }
 
+struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *resources)
+{
+	return apis_select(t, app, type, resources, subscription_grants);
+}
+
+static bool subscription_is_blocked(const struct application *app, const struct subscription *s,
+	const struct entry *e, enum key_type type)
+{
+	return subscription_has_block(s) && !subscription_is_active(s, type) && e->gateway &&
+	       !e->is_removed && s == application_subscription_to(app, e);
+}
+
+struct vec claims_blocked_apis(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *resources)
+{
+	return apis_select(t, app, type, resources, subscription_is_blocked);
+}
+
 /* ---- scopes ---- */
+
+static bool scopes_have(struct arena *a, const char *scopes, const char *name)
+{
+	return strstr(arena_printf(a, " %s ", scopes), arena_printf(a, " %s ", name)) != NULL;
+}
 
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type)
 {
@@ -184,6 +211,7 @@ const char *claims_scope(struct txn *t, const struct application *app, enum key_
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
 		if (*word && claims_scope_is_declared(apis, word) &&
+			!scopes_have(t->arena, granted.ptr, word) &&
 			scope_is_allowed(t, &owner, apis, word))
 			str_addf(&granted, " %s", word);
 	if (str_eq(granted.ptr, APPLICATION_SCOPE) &&
@@ -209,7 +237,7 @@ const char *claims_response_scope(struct txn *t, const char *granted, const char
 	/* `granted` begins with APPLICATION_SCOPE. Omit it if only other scopes were requested,
 	 * unless that would leave the list empty. */
 	if (str_empty(requested) || str_eq(granted, APPLICATION_SCOPE) ||
-		strstr(arena_printf(t->arena, " %s ", requested), " " APPLICATION_SCOPE " "))
+		scopes_have(t->arena, requested, APPLICATION_SCOPE))
 		return granted;
 	return granted + strlen(APPLICATION_SCOPE " ");
 }

@@ -26,6 +26,10 @@ struct subscribed {
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources);
 
+/* Works like claims_apis, for the subscriptions that only a publisher's block keeps out. */
+struct vec claims_blocked_apis(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *resources);
+
 /* Returns the groups (const char *) in the owner's binding, or the group of a team. */
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type);
 

@@ -22,6 +22,7 @@
 #include "portal/token/endpoints.h"
 #include "portal/token/oauth/inquirer.h"
 #include "portal/token/oauth/oauth.h"
+#include "portal/token/revocation/draft.h"
 #include "portal/token/soap.h"
 
 /* WSO2's error codes. */
@@ -86,6 +87,21 @@ static struct vec subscriptions_find(struct txn *t, const struct application *ap
 			claim_item_find(t->arena, claims, s->api))
 			vec_add(t->arena, &found, s);
 	return found;
+}
+
+/* Returns whether the request could be about a subscription that was blocked when the token was
+ * issued, and is active now. */
+static bool block_has_ended(struct txn *t, const struct application *app, enum key_type type,
+	const struct json *claims, const struct soap_request *request)
+{
+	const struct json *blocked = json_get(claims, LIVE_BLOCKED_CLAIM);
+	const struct vec apis = blocked ? claims_apis(t, app, type, NULL) : (struct vec){ 0 };
+
+	vec_foreach (const struct subscribed *, s, &apis)
+		if (s->api->gateway && has_requested_path(t->arena, s->api, request) &&
+			json_has_str(blocked, document_key(t->arena, s->api)))
+			return true;
+	return false;
 }
 
 /* Returns the subscriptions that also have the request's version. Only they count for the body. */
@@ -289,7 +305,10 @@ static void validate_token(
 	if (claims)
 		subscriptions = subscriptions_find(t, &app, type, claims, request);
 	if (subscriptions.n == 0 || suspension_of(t, app.owner)) {
-		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
+		const bool needs_new_token =
+			!claims || block_has_ended(t, &app, type, claims, request);
+
+		result->refused = needs_new_token ? REFUSED_TOKEN : REFUSED_SUBSCRIPTION;
 		return;
 	}
 	exact = subscriptions_of_version(t->arena, &subscriptions, request);

@@ -57,7 +57,7 @@ static enum refusal_id subscription_refusal(const struct decision *d, const stru
 						       : REFUSAL_SUBSCRIPTION;
 }
 
-struct permission permission_decide(const struct decision *d, const struct credential *c)
+static struct permission conditions_check(const struct decision *d, const struct credential *c)
 {
 	const struct contract_operation *op = d->verdict->operation;
 
@@ -84,4 +84,18 @@ struct permission permission_decide(const struct decision *d, const struct crede
 			ignored_role_explain(d->a, c) };
 	}
 	return (struct permission){ subscription_refusal(d, c), NULL };
+}
+
+struct permission permission_decide(const struct decision *d, const struct credential *c)
+{
+	const struct permission p = conditions_check(d, c);
+	const bool is_bearer = c->kind == CREDENTIAL_JWT || c->kind == CREDENTIAL_OPAQUE_TOKEN;
+	const bool lacks_grant = p.refusal == REFUSAL_TOKEN_COVERAGE ||
+				 p.refusal == REFUSAL_SCOPE || p.refusal == REFUSAL_OPAQUE_SCOPE;
+
+	/* Clients fetch a new token after a 401, but keep theirs after a 403. */
+	if (is_bearer && lacks_grant && subscription_was_unblocked(d, c->token))
+		return (struct permission){ REFUSAL_TOKEN_EXPIRED,
+			"the token was issued while the subscription was blocked; get a new one" };
+	return p;
 }

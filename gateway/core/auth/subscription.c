@@ -5,6 +5,7 @@
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 /* Returns a text that begins with the token's client id. */
 static const char *client_of(const struct token *t)
@@ -69,6 +70,16 @@ enum refusal_id subscription_block_refusal(const struct decision *d, const struc
 	if (block == LIVE_BLOCKS_API_KEYS && texts_have(t->audience, API_KEY_PORTAL_AUDIENCE))
 		return REFUSAL_KEY_COVERAGE;
 	return block == LIVE_BLOCKS_CLIENT ? REFUSAL_SUBSCRIPTION_BLOCKED : REFUSAL_NONE;
+}
+
+bool subscription_was_unblocked(const struct decision *d, const struct token *t)
+{
+	if (!token_is_from_portal(d->core, t) || subscription_block_refusal(d, t))
+		return false;
+	/* The cache does not keep this claim, because only a refusal needs it. */
+	const struct json *keys = json_get(token_payload(d->a, d->credentials), LIVE_BLOCKED_CLAIM);
+
+	return json_has_str(keys, decision_document(d)->key.text);
 }
 
 const char *subscription_resolve(struct decision *d)

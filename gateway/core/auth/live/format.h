@@ -36,6 +36,10 @@ struct arena;
 /* The portal writes this line, because without it pods of 0.9.0 would require no bindings. */
 #define LIVE_BINDINGS_KNOWN "portal:bindings known"
 
+/* A JWT of the portal has this claim if it leaves out blocked subscriptions. It lists the keys of
+ * their documents. */
+#define LIVE_BLOCKED_CLAIM "blockedAPIs"
+
 enum {
 	LIVE_MAX_BYTES = 16 * 1024 * 1024, /* the longest body that gateways accept */
 	/* From this size on, the portal refuses new things. The rest is reserved for lines that
