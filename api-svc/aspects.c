@@ -41,6 +41,7 @@
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/rollout/served_securities.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/rollout/volume_sync.h"
 #include "api-svc/shared/members.h"
@@ -111,7 +112,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .check = pending_keys_check },
 	{ OF_API, .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ OF_API, .need = membership_need, .finish = membership_finish },
-	{ OF_API, .need = deny_lists_need, .finish = deny_lists_apply },
+	{ OF_API, .read = served_securities_read, .need = deny_lists_need, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = plans_read, .need = plans_need },
 	{ OF_API, .read = scopes_read },

@@ -31,7 +31,7 @@ static void members_pack(struct plan *p, const struct inputs *in)
 
 	releases_pack(p, in, &members, &releases);
 	shared_pods_settle(p, in, &releases.at[0]);
-	state_apply(p, in, access_pack(p, in, &members, &access));
+	state_apply(p, in, &members, access_pack(p, in, &members, &access));
 	pod_reports_record_memory(p, in);
 	packs_apply(p, in, &releases, &access);
 }

@@ -96,6 +96,7 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 		.certificate_host = json_get_str(state, "certificateHost"),
 		.unfit = json_get(state, "unfit"),
 		.unserved = json_get(state, "unserved"),
+		.default_closed_by = json_get_str(state, "defaultClosedBy"),
 		.accepted = json_get(state, "accepted"),
 	};
 }
@@ -108,6 +109,7 @@ const char *gateways_state_text(const struct inputs *in, const struct gateway_st
 		state->address, state->unfit, state->unserved);
 
 	json_set_str(in->arena, v, "certificateHost", state->certificate_host);
+	json_set_str(in->arena, v, "defaultClosedBy", state->default_closed_by);
 	if (state->accepted)
 		json_set(in->arena, v, "accepted", json_dup(in->arena, state->accepted));
 	return json_canonical(in->arena, v);

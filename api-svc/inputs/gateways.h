@@ -27,10 +27,11 @@ struct gateway_state {
 	bool has_failed;     /* no pod is ready, and none is starting */
 	bool weakens_limits; /* a pod has fewer counters than an APIPolicy needs */
 	const char *address; /* of its load balancer; "" without one, and NULL without a Service */
-	const char *certificate_host; /* see workload/acme.h; may be NULL */
-	const struct json *unfit;     /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
-	const struct json *unserved;  /* by member, a ready pod that cannot load it */
-	const struct json *accepted;  /* the object's last valid spec, with its generation */
+	const char *certificate_host;  /* see workload/acme.h; may be NULL */
+	const struct json *unfit;      /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
+	const struct json *unserved;   /* by member, a ready pod that cannot load it */
+	const char *default_closed_by; /* see used_securities_default_closer */
+	const struct json *accepted;   /* the object's last valid spec, with its generation */
 };
 
 /* Fills in->gateways, and reports a missing SharedGateway. */

@@ -96,6 +96,7 @@ struct inputs {
 
 	struct toolkit_security *securities;
 	size_t n_securities;
+	const struct json *served_securities; /* see rollout/served_securities.h; may be NULL */
 	bool had_own_default;	/* the API has used its namespace's own default Security */
 	struct vec compromised; /* const char *: those that trust SECURITY_SAMPLE_KEY */
 	struct toolkit_endpoint_ref *endpoints;

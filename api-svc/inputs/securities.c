@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "compiler/policy/policy.h"
@@ -469,14 +470,43 @@ void securities_record(struct plan *p, const struct inputs *in, bool rolled_out 
 		json_set(p->arena, p->status, "boundSchemes", bound);
 }
 
+static bool own_default_was_used(const struct inputs *in)
+{
+	const struct world *w = in->world;
+	const struct json *secret =
+		world_get(w, KIND_SECRET, in->ns, names_deny_lists(w->arena, in->name));
+
+	return secret ? meta_annotation(secret, ANNOTATION_OWN_DEFAULT) != NULL
+		      : json_get_bool(json_get(w->root, "status"), STATUS_OWN_DEFAULT, false);
+}
+
+/* Reports a default Security that is closed on the API's SharedGateway, whose members share one
+ * file for it. This also keeps an API with its own pods from moving there. */
+static void shared_default_check(struct inputs *in)
+{
+	const char *gateway = in->api.shared_gateway;
+	const char *member = gateway ? gateways_state(in, gateway).default_closed_by : NULL;
+
+	if (member && !securities_has_own_default(in))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
+			"SharedGateway \"%s\" refuses all tokens of Security \"" DEFAULT_SECURITY
+			"\", because its member \"%s\" still uses the one that was deleted from namespace \"%s\"; follow the advice in the status of that API, or name another Security",
+			gateway, member, in->ns);
+}
+
+/* Returns whether the API names the default Security, or gets it because it names none. */
+static bool api_uses_default(const struct inputs *in, bool uses_implicitly)
+{
+	return (uses_implicitly && str_eq(securities_default(in), DEFAULT_SECURITY)) ||
+	       toolkit_names_contain(&in->scan.securities, DEFAULT_SECURITY);
+}
+
 void securities_read(struct inputs *in)
 {
 	const struct world *w = in->world;
 	const struct toolkit_scan *s = &in->scan;
 
-	in->had_own_default = meta_annotation(world_get(w, KIND_SECRET, in->ns,
-						      names_deny_lists(w->arena, in->name)),
-				      ANNOTATION_OWN_DEFAULT) != NULL;
+	in->had_own_default = own_default_was_used(in);
 	in->securities = arena_alloc(
 		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
 	/* Each of these names needs a Security, unless it is optional. The default Security stands
@@ -497,6 +527,8 @@ void securities_read(struct inputs *in)
 	 */
 	if (uses_default || s->needs_default_security)
 		read_security(w, in, securities_default(in), uses_default);
+	if (api_uses_default(in, uses_default))
+		shared_default_check(in);
 	if (!in->no_credentials)
 		return;
 	for (size_t i = 0; i < in->n_securities; i++)

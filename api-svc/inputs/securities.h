@@ -22,6 +22,9 @@ void securities_need(const struct inputs *in, struct needs *n);
  * installation's must not replace that. Unlike the status, a Secret survives every restore. */
 #define ANNOTATION_OWN_DEFAULT "apim.wso2.com/own-default"
 
+/* A copy of that annotation, which applies while the Secret is missing. */
+#define STATUS_OWN_DEFAULT "usesOwnDefaultSecurity"
+
 /* Returns whether the API's namespace has its own default Security, or the API has used one that is
  * now deleted. */
 bool securities_has_own_default(const struct inputs *in);

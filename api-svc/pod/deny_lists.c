@@ -53,6 +53,9 @@ struct vec deny_lists_securities(const struct inputs *in)
 			vec_add(in->arena, &names,
 				arena_dupn(in->arena, key, strlen(key) - strlen(SUFFIX)));
 	}
+	json_foreach (type, in->served_securities)
+		if (!vec_has_str(&names, json_key(type)))
+			vec_add(in->arena, &names, arena_dup(in->arena, json_key(type)));
 	return names;
 }
 
@@ -145,6 +148,33 @@ const char *deny_lists_close(struct arena *a, const char *file, const char *clos
 	return text ? base64_encode(a, text, strlen(text)) : NULL;
 }
 
+bool deny_lists_entry_is_deleted(struct arena *a, const char *file)
+{
+	size_t n = 0;
+	const char *text = file ? base64_decode(a, file, strlen(file), &n) : NULL;
+	struct security_policy policy;
+	struct err ignored;
+
+	return text && security_policy_read(a, text, n, &policy, &ignored) &&
+	       str_eq(policy.closure, SECURITY_DELETED);
+}
+
+/* Returns a closed entry that replaces `last`. If that was lost, the pods still need one, because
+ * they trust their stage alone while they have no file. */
+static const char *entry_close(
+	const struct inputs *in, const char *security, const char *last, const char *closure)
+{
+	struct arena *a = in->arena;
+	const char *type = json_get_str(in->served_securities, security);
+
+	if (!last && type) {
+		const char *empty = json_text(a, json_format(a, "{'type':%s}", type));
+
+		last = base64_encode(a, empty, strlen(empty));
+	}
+	return deny_lists_close(a, last, closure);
+}
+
 static void entry_update(const struct inputs *in, const char *security, struct json *data)
 {
 	struct arena *a = in->arena;
@@ -153,9 +183,9 @@ static void entry_update(const struct inputs *in, const char *security, struct j
 	struct security_policy policy;
 
 	if (!entry && security_is_deleted(in, security))
-		entry = deny_lists_close(a, json_get_str(data, key), SECURITY_DELETED);
+		entry = entry_close(in, security, json_get_str(data, key), SECURITY_DELETED);
 	else if (!entry && securities_policy_get(in, security, &policy))
-		entry = deny_lists_close(a, json_get_str(data, key), SECURITY_OTHER_TYPE);
+		entry = entry_close(in, security, json_get_str(data, key), SECURITY_OTHER_TYPE);
 	if (entry)
 		json_set_str(a, data, key, entry);
 }
@@ -209,7 +239,7 @@ static void candidate_entries_add(
 static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unused)
 {
 	const struct json *last = keeps_unused ? json_get(live_secret(in), "data") : NULL;
-	const struct vec names = last ? deny_lists_securities(in) : (struct vec){ 0 };
+	const struct vec names = keeps_unused ? deny_lists_securities(in) : (struct vec){ 0 };
 	struct json *data = last ? json_dup(p->arena, last) : json_object(p->arena);
 	const struct vec of_policies = api_policies_objects(in, "security");
 	const char *blocks = portal_status_entry(in, PORTAL_BLOCKS_FILE);
@@ -228,7 +258,9 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	vec_foreach (const char *, gateway, &in->gateways.shared)
 		candidate_entries_add(p, in, gateway, data);
 	entries_fit(p->arena, data);
-	if (in->had_own_default && !own_default_is_used(in, keeps_unused))
+	if (own_default_is_used(in, keeps_unused))
+		json_set_bool(p->arena, p->status, STATUS_OWN_DEFAULT, true);
+	else if (in->had_own_default)
 		plan_requeue(p, 1); /* to read the installation's default Security */
 	/* Reconcile again, to remove the dependency on the Security of a dropped entry. */
 	json_foreach (entry, json_get(live_secret(in), "data"))

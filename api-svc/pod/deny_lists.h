@@ -33,7 +33,11 @@ const char *deny_lists_entry(const struct inputs *in, const char *security);
  * NULL. */
 const char *deny_lists_close(struct arena *a, const char *file, const char *closure);
 
-/* Returns the names (const char *) of the Securities in the live Secret. */
+/* Returns whether such an entry is that of a deleted Security. `file` may be NULL. */
+bool deny_lists_entry_is_deleted(struct arena *a, const char *file);
+
+/* Returns the names (const char *) of the Securities in the live Secret, and of those in
+ * in->served_securities. */
 struct vec deny_lists_securities(const struct inputs *in);
 
 /* Returns the Securities (const char *) of which a member has copies of credentials. A member lists

@@ -7,6 +7,7 @@
 #include "api-svc/names.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/shared/pod_reports.h"
+#include "api-svc/shared/used_securities.h"
 #include "api-svc/stage/reports.h"
 #include "api-svc/workload/acme.h"
 #include "lib/base/hash.h"
@@ -44,7 +45,8 @@ static const struct json *accepted_object(const struct inputs *in)
 		meta_generation(root), json_get(root, "spec"));
 }
 
-void state_apply(struct plan *p, const struct inputs *in, const struct json *unfit)
+void state_apply(struct plan *p, const struct inputs *in, const struct vec *members,
+	const struct json *unfit)
 {
 	const struct json *service = inputs_own_child(in, KIND_SERVICE);
 	const char *address = service ? child_state(p->arena, KIND_SERVICE, service) : NULL;
@@ -61,6 +63,7 @@ void state_apply(struct plan *p, const struct inputs *in, const struct json *unf
 		.certificate_host = acme_or_certificate_host(in, address),
 		.unfit = unfit,
 		.unserved = pod_reports_list_unserved(p, in),
+		.default_closed_by = used_securities_default_closer(in, members),
 		.accepted = accepted_object(in),
 	};
 	const char *text = gateways_state_text(in, &state);

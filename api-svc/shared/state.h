@@ -7,10 +7,12 @@ struct inputs;
 struct json;
 struct needs;
 struct plan;
+struct vec;
 
 void state_need(const struct inputs *in, struct needs *n);
 
 /* unfit is the result of access_pack. Call this after condition Programmed is decided. */
-void state_apply(struct plan *p, const struct inputs *in, const struct json *unfit);
+void state_apply(struct plan *p, const struct inputs *in, const struct vec *members,
+	const struct json *unfit);
 
 #endif

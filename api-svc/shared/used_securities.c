@@ -99,6 +99,18 @@ static void packed_files_add(const struct inputs *in, struct vec *all, struct me
 	}
 }
 
+/* Returns whether a member has used its namespace's own default Security. While the record of that
+ * is missing, a closed file must stay closed. */
+static bool member_had_own_default(const struct inputs *in, const struct member *m)
+{
+	const struct json *secret;
+
+	if (member_source(in, m, names_deny_lists(in->arena, m->name), &secret) == SOURCE_AWAITED)
+		return deny_lists_entry_is_deleted(
+			in->arena, json_str(packed_file(in, DEFAULT_SECURITY).text));
+	return meta_annotation(secret, ANNOTATION_OWN_DEFAULT) != NULL;
+}
+
 struct vec used_securities_find(const struct inputs *in, const struct vec *members)
 {
 	struct arena *a = in->arena;
@@ -115,8 +127,7 @@ struct vec used_securities_find(const struct inputs *in, const struct vec *membe
 		vec_foreach (const char *, name, &copies)
 			use_add(a, &all, name, m)->copier = m;
 		vec_foreach (struct used_security *, s, &all)
-			if (str_eq(s->name, DEFAULT_SECURITY) &&
-				meta_annotation(secret, ANNOTATION_OWN_DEFAULT))
+			if (str_eq(s->name, DEFAULT_SECURITY) && member_had_own_default(in, m))
 				s->had_own_default = true;
 	}
 	return all;
@@ -202,4 +213,17 @@ struct security_file used_security_file(const struct inputs *in, const struct us
 	if (!file.text)
 		file = copied_file(in, s);
 	return security_is_deleted(&of_members, s->name) ? file_close(in->arena, file) : file;
+}
+
+const char *used_securities_default_closer(const struct inputs *in, const struct vec *members)
+{
+	struct inputs of_members = *in;
+
+	of_members.had_own_default = true;
+	if (!security_is_deleted(&of_members, DEFAULT_SECURITY))
+		return NULL;
+	vec_foreach (const struct member *, m, members)
+		if (m->is_packed && member_had_own_default(in, m))
+			return m->name;
+	return NULL;
 }

@@ -36,6 +36,10 @@ void used_securities_need(const struct inputs *in, struct needs *n);
 /* Returns the file that pods should have. That of a deleted Security is closed. */
 struct security_file used_security_file(const struct inputs *in, const struct used_security *s);
 
+/* Returns the name of a packed member whose deleted default Security closes that file for all
+ * members, or NULL. */
+const char *used_securities_default_closer(const struct inputs *in, const struct vec *members);
+
 /* Returns the key of a Security's file in a live pack, whichever member it is for, or NULL. */
 const char *security_file_find(
 	const struct inputs *in, const struct pack *pack, const char *security);

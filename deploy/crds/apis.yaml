@@ -1019,6 +1019,7 @@ spec:
                     the default Security.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
+                usesOwnDefaultSecurity: {type: boolean, description: "The API uses its namespace's own default Security, so the installation's never replaces that."}
                 backendHosts:
                   type: array
                   description: >-

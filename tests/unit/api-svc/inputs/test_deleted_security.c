@@ -155,6 +155,76 @@ static void a_teams_default_is_never_replaced_by_the_installations(void **state 
 	}
 }
 
+static void deny_lists_delete(struct served *s)
+{
+	memory_delete(&s->memory, KIND_SECRET, "shop", "store-deny-lists");
+}
+
+static void a_security_stays_closed_if_the_deny_lists_are_deleted_too(void **state UNUSED)
+{
+	for (int i = 0; i < 8; i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = api_protected(a, i & 1);
+
+		/* The spec then no longer names the Security, but the pods still trust it. */
+		if (i & 2)
+			served_spec(s, i & 1 ? "{'sharedGateway':'team','security':['absent']}"
+					     : "{'security':['absent']}");
+		if (i & 4)
+			policy_delete(s, "shop", "login");
+		deny_lists_delete(s);
+		policy_delete(s, "shop", "login");
+		assert_true(file_has(s, "login", SECURITY_DELETED));
+		sharing_put_security(s, "login", SHARING_JWT("mallory"));
+		sharing_step(s);
+		assert_true(file_has(s, "login", "https://keys"));
+	}
+}
+
+static void deleting_the_deny_lists_does_not_bring_the_installations_default(void **state UNUSED)
+{
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = api_new(a, is_member);
+
+		sharing_put_security(s, DEFAULT_SECURITY, SHARING_JWT("mallory"));
+		sharing_settle(s);
+		policy_delete(s, "shop", DEFAULT_SECURITY);
+		deny_lists_delete(s);
+		if (is_member) {
+			sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+			assert_true(file_has(s, DEFAULT_SECURITY, SECURITY_DELETED));
+		}
+		sharing_settle(s);
+		assert_true(file_has(s, DEFAULT_SECURITY, SECURITY_DELETED));
+		served_says(s, "ResolvedRefs", "store-deny-lists " ANNOTATION_OWN_DEFAULT "-");
+	}
+}
+
+static void a_later_member_reports_that_the_shared_default_is_closed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_new(a, true);
+
+	sharing_put_security(s, DEFAULT_SECURITY, SHARING_JWT("mallory"));
+	sharing_settle(s);
+	policy_delete(s, "shop", DEFAULT_SECURITY);
+	sharing_put_security(s, "login", SHARING_JWT("mallory"));
+	sharing_add_member(s, "later", "/later");
+	served_put(s, "API", "other",
+		"'spec':{'sharedGateway':'team','basePath':'/other','security':['login'],"
+		"'definition':{'swaggerConfigmapNames':['doc']}}");
+	sharing_settle(s);
+	sharing_says(s, KIND_API, "later", "ResolvedRefs", "its member \"store\" still uses");
+	sharing_says(s, KIND_API, "other", "ResolvedRefs", "True");
+
+	served_spec(s, "{'security':['login']}");
+	sharing_settle(s);
+	sharing_settle(s);
+	sharing_says(s, KIND_API, "later", "Ready", "True");
+	sharing_assert_file(s, "team", "later_" DEFAULT_SECURITY ".json", "company");
+}
+
 static void removing_the_operator_closes_nothing(void **state UNUSED)
 {
 	for (int i = 0; i < 6; i++) {
@@ -196,6 +266,9 @@ int main(void)
 		cmocka_unit_test(a_security_whose_secret_is_lost_is_not_closed),
 		cmocka_unit_test(no_failed_call_closes_a_security),
 		cmocka_unit_test(a_teams_default_is_never_replaced_by_the_installations),
+		cmocka_unit_test(a_security_stays_closed_if_the_deny_lists_are_deleted_too),
+		cmocka_unit_test(deleting_the_deny_lists_does_not_bring_the_installations_default),
+		cmocka_unit_test(a_later_member_reports_that_the_shared_default_is_closed),
 		cmocka_unit_test(removing_the_operator_closes_nothing),
 		cmocka_unit_test(the_largest_lists_are_closed_if_the_secret_cannot_hold_all),
 	};
