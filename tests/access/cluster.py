@@ -108,7 +108,7 @@ class Cluster:
 
         self.installation.eventually(write)
 
-    def apply_security(self, namespace, name, denied):
+    def apply_security(self, namespace, name, denied, **fields):
         url = self.installation.portal_url
         issuer = {"issuer": f"{url}/oauth2/token", "jwksURL": f"{url}/oauth2/jwks", "audience": AUDIENCE}
         kind, config = {
@@ -118,7 +118,7 @@ class Cluster:
             "soap": ("Oauth", {"endpoint": url, "credentials": "login", "external": False}),
             "keys": ("apiKey", {"credentials": "login"}),
         }[name]
-        spec = {"type": kind, "securityConfig": [config]}
+        spec = {"type": kind, "securityConfig": [config | fields]}
         if denied:
             spec["deny"] = [{"claim": "client_id", "values": denied}]
         self.apply("Secret", namespace, "login", data=self.installation.get("Secret", PORTAL, "wso2apim-admin")["data"])
@@ -127,6 +127,13 @@ class Cluster:
             "Security", namespace, name, lambda: require_ready(self.installation.get("Security", namespace, name))
         )
         self.securities.add((namespace, name))
+
+    def update_logins(self):
+        """Gives the administrator's new password to the Securities that log in to the portal."""
+        login = self.installation.get("Secret", PORTAL, "wso2apim-admin")["data"]
+        for namespace, name in sorted(self.securities):
+            self.apply("Secret", namespace, "login", data=login)
+            self.installation.reconcile("Security", namespace, name)
 
     def base_path(self, _api, document):
         return document.path
@@ -207,6 +214,11 @@ class Cluster:
             require_ready(self.installation.get("API", namespace, name))
 
         self.installation.reconcile_until("API", namespace, name, advance)
+        self.update_pod(api)
+
+    def refresh(self, api):
+        """Works like roll_out for an API that may be invalid."""
+        self.installation.reconcile("API", *api.split("/"))
         self.update_pod(api)
 
     def finish_build(self, namespace, name):

@@ -1,9 +1,11 @@
 """One history: the product and the model side by side, and their comparison after each step."""
 
 from dataclasses import dataclass
+from math import inf
 
 from cluster import PORTAL, Cluster, Failure
-from model import NOBODY, PUBLISHER, TEAM_NAMESPACE, TEAM_PUBLISHER, Application, Model
+from logins import Logins
+from model import FETCH_ANOTHER, NOBODY, PUBLISHER, TEAM_NAMESPACE, TEAM_PUBLISHER, Application, Model
 from portal import PUBLISHING, SITE, STORE, Portal
 from promises import Observation, Promises, Shown
 
@@ -39,6 +41,15 @@ def label(entry):
     return f"import:{entry.document.title}-{entry.document.version}"
 
 
+def expected_statuses(model, api, refusal):
+    if not refusal:
+        return (200,)
+    if refusal == FETCH_ANOTHER:
+        return (401,)
+    is_closed = any((api.split("/")[0], name) in model.deleted_securities for name in model.manifests[api].securities)
+    return (401, 403, 503) if is_closed else (401, 403)
+
+
 class History:
     cluster_class = Cluster
 
@@ -53,8 +64,9 @@ class History:
         self.deleted = {}  # the last manifest of each deleted API
         self.images = {}  # the model's Image, by API and digest
         self.ids = {}  # the product's, for the model's entries, applications and subscriptions
-        self.clients = {}  # each application's client_id and client_secret
-        self.texts = {}  # of credentials
+        self.client_ids = {}  # by application
+        self.texts = {}  # of credentials and client secrets
+        self.logins = Logins(self.portal, counts)
         self.callers = {}  # by credential
         self.results = {}  # of the present step's calls, by (caller, API, path)
         self.served = set()  # (API, base path, title) of every document so far
@@ -77,10 +89,16 @@ class History:
         application = self.model.applications[name] = Application(person, PEOPLE[person][0])
         fields = {"name": name, "tokenType": "JWT" if application.token_kind == "jwt" else "OAUTH"}
         self.ids[application] = self.portal.ask(person, "POST", f"{STORE}/applications", fields)["applicationId"]
-        key = self.portal.ask(
-            person, "POST", f"{SITE}/applications/{self.ids[application]}/keys", {"keyType": "PRODUCTION"}
-        )
-        self.clients[application] = {"client_id": key["consumerKey"], "client_secret": key["consumerSecret"]}
+        self.add_secret(application)
+
+    def add_secret(self, application, days=0):
+        path = f"{SITE}/applications/{self.ids[application]}/keys"
+        key = self.portal.ask(application.owner, "POST", path, {"keyType": "PRODUCTION", "validityDays": days})
+        secret = self.model.add_secret(application, self.model.now + days * DAY if days else inf)
+        self.client_ids[application], self.texts[secret] = key["consumerKey"], key["consumerSecret"]
+
+    def client(self, application, secret):
+        return {"client_id": self.client_ids[application], "client_secret": self.texts[secret]}
 
     def wait(self, seconds):
         if self.installation.has_simulated_clock:
@@ -93,22 +111,45 @@ class History:
 
     # ---- credentials ----
 
-    def issue(self, credential):
+    def request_token(self, token):
+        """Gets a token with its client secret. Returns its text and its lifetime."""
+        form = {
+            "grant_type": "client_credentials",
+            "scope": "admin",
+            "validity_period": str(token.lifetime),
+            **self.client(token.application, token.secret),
+        }
+        if token.only:
+            form["resource"] = f"urn:uuid:{self.ids[token.only]}"
+        response = self.portal.ask(None, "POST", "/oauth2/token", form=form)
+        return response["access_token"], response["expires_in"]
+
+    def generate(self, credential, path, **fields):
+        """Gets a credential with the session of its owner."""
+        application = credential.application
+        fields |= {"validityPeriod": credential.lifetime, "apiIds": credential.only and [self.ids[credential.only]]}
+        return self.portal.ask(
+            application.owner, "POST", f"{STORE}/applications/{self.ids[application]}/{path}", fields
+        )
+
+    def issue_token(self, token, sends_secret):
+        if sends_secret and token.secret in self.model.live_secrets(token.application):
+            text, lifetime = self.request_token(token)
+        else:
+            response = self.generate(token, "keys/PRODUCTION/generate-token", scopes=["admin"])
+            text, lifetime = response["accessToken"], response["expires_in"]
+        expected = token.expires - self.model.now
+        # Beside real servers, the model's clock stands still.
+        if lifetime > expected or (lifetime < expected and self.installation.has_simulated_clock):
+            raise Failure("wrong lifetime", f"a token lasts {lifetime} s instead of {expected} s")
+        return text
+
+    def issue(self, credential, sends_secret=True):
         application, lifetime = credential.application, credential.expires - self.model.now
         if credential.kind == "key":
-            fields = {"validityPeriod": lifetime, "apiIds": credential.only and [self.ids[credential.only]]}
-            path = f"{STORE}/applications/{self.ids[application]}/api-keys/PRODUCTION/generate"
-            self.texts[credential] = self.portal.ask(application.owner, "POST", path, fields)["apikey"]
+            self.texts[credential] = self.generate(credential, "api-keys/PRODUCTION/generate")["apikey"]
         else:
-            form = {
-                "grant_type": "client_credentials",
-                "scope": "admin",
-                "validity_period": str(lifetime),
-                **self.clients[application],
-            }
-            if credential.only:
-                form["resource"] = f"urn:uuid:{self.ids[credential.only]}"
-            self.texts[credential] = self.portal.ask(None, "POST", "/oauth2/token", form=form)["access_token"]
+            self.texts[credential] = self.issue_token(credential, sends_secret)
         self.model.record_issued(credential)
         text = self.texts[credential]
         headers = {"api_key": text} if credential.kind == "key" else {"authorization": f"Bearer {text}"}
@@ -122,11 +163,11 @@ class History:
         )
 
     def keep(self, credential):
-        """Adds a credential to those that call after every step. The oldest, the newest and spared ones stay longest."""
+        """Adds a credential to those that call after every step. The oldest, the newest and rare ones stay longest."""
         kept = credential.application.credentials
         kept.append(credential)
         if len(kept) > MAX_CREDENTIALS:
-            kept.remove(next((c for c in kept[2:-2] if c.is_revoked or not c.spared), kept[2]))
+            kept.remove(next((c for c in kept[2:-2] if c.is_revoked or not (c.spared or c.blocked)), kept[2]))
 
     def issue_new_credentials(self):
         """Gets a token for each subscriber, and a key if it would differ. Returns the tokens that are not worth keeping."""
@@ -138,11 +179,12 @@ class History:
             for kind in (application.token_kind, "key"):
                 new = self.model.credential(application, kind, DAY)
                 is_repeat = any(
-                    (old.kind, old.covers, old.has_admin) == (kind, new.covers, new.has_admin)
+                    (old.kind, old.covers, old.has_admin, old.secret, old.blocked)
+                    == (kind, new.covers, new.has_admin, new.secret, new.blocked)
                     for old in application.credentials
                     if not old.is_revoked and old.expires > self.model.now
                 )
-                if new.covers and not is_repeat:
+                if (new.covers or new.blocked) and not is_repeat:
                     self.issue(new)
                     self.keep(new)
                 elif kind != "key":
@@ -236,6 +278,7 @@ class History:
         # A block may be the only reason to refuse a new token, and it reaches a real gateway in the background.
         self.installation.eventually(lambda: self.promises.check_refusals(self.observe_calls(now, new_tokens)))
         self.compare_gateways(new_tokens)
+        self.installation.eventually(self.logins.compare)
         self.promises.record(step, self.observe_calls(now, []))
         # A later key can take a forgotten key's number, so nothing more is promised about one that is not revoked.
         for application in self.model.applications.values():
@@ -308,7 +351,7 @@ class History:
                 for credential, caller, refusal, (status, plan) in zip(
                     [None, *credentials], callers, refusals, results, strict=True
                 ):
-                    if status not in ((401, 403) if refusal else (200,)):
+                    if status not in expected_statuses(model, api, refusal):
                         raise Failure(
                             f"not refused ({refusal})" if refusal else "locked out",
                             f"{caller} gets {status} from {label(entry)}{operation}",

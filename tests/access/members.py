@@ -61,6 +61,11 @@ class SharedCluster(Cluster):
 
         self.installation.reconcile_until("API", namespace, name, advance)
 
+    def refresh(self, api):
+        for member in (api, twin_of(api)):
+            self.installation.reconcile("API", *member.split("/"))
+        self.update_gateway(api.split("/")[0])
+
     def call(self, api, paths, callers):
         namespace = api.split("/")[0]
         return self.installation.call_members(

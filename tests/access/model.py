@@ -1,8 +1,12 @@
 """The rules of docs/concepts/access.md. This file imports nothing from the product, and never sees its responses."""
 
 from dataclasses import dataclass, field, replace
+from math import inf
 
 CLOCK_SKEW = 60
+SECRET_GRACE = 3600  # of the former secret, after regenerate-secret
+MAX_SECRETS = 2
+FETCH_ANOTHER = "issued during a block"  # this refusal must have the status 401
 PUBLISHER, ADMINISTRATOR = "pat", "ada"
 TEAM_PUBLISHER, TEAM_NAMESPACE = "sam", "prod"
 NOBODY = "nobody"  # an audience: the group that has no members
@@ -130,9 +134,15 @@ class Subscription:
 
 
 @dataclass(eq=False)
+class Secret:
+    expires: float = inf
+
+
+@dataclass(eq=False)
 class Application:
     owner: str
     token_kind: str  # jwt or opaque
+    secrets: list = field(default_factory=list)  # those that its page lists, the oldest first
     subscriptions: list = field(default_factory=list)
     credentials: list = field(default_factory=list)
     admin_at: set = field(
@@ -157,6 +167,10 @@ class Credential:
     covers: dict  # for each subscription, the title and version under which it is valid
     unbound: dict  # those among them that are to waiting imports
     has_admin: bool
+    lifetime: int  # as it was requested
+    secret: Secret = None  # with which this token ends
+    blocked: frozenset = frozenset()  # the entries at which this token's application was blocked when it was issued
+    has_admin_after_block: bool = False
     is_revoked: bool = False
     is_forgotten: bool = False  # a restore has removed this key from its application
     spared: dict = field(
@@ -181,6 +195,8 @@ class Model:
         self.suspended = set()  # owners
         self.unlisted_scope_group = None  # the portal's setting
         self.denied = {}  # the application that each (namespace, Security) denies
+        self.withdrawn = {}  # the applications whose tokens each (namespace, Security) no longer accepts
+        self.deleted_securities = set()  # (namespace, Security)
 
     # ---- who may see an API ----
 
@@ -207,11 +223,11 @@ class Model:
 
     # ---- who may call an operation ----
 
-    def usable_subscriptions(self, application, only):
+    def usable_subscriptions(self, application, only, status="active"):
         return [
             s
             for s in application.subscriptions
-            if s.status == "active"
+            if s.status == status
             and only in (None, s.entry, s.entry.imported)
             and s.entry.is_listed
             and not s.entry.is_removed
@@ -242,7 +258,7 @@ class Model:
             ):
                 application.revoke_tokens()
 
-    def credential(self, application, kind, lifetime, only=None):
+    def credential(self, application, kind, lifetime, only=None, secret=None):
         """Returns what a new credential would be. Tokens always ask for the scope admin."""
         subscriptions = self.usable_subscriptions(application, only)
         has_admin = kind != "key" and self.grants_admin(application, subscriptions)
@@ -251,7 +267,27 @@ class Model:
             can_open = s.entry.is_running or (not has_admin and (s.entry.api or s.entry.is_waiting))
             covers[s] = s.entry.document.name if can_open else None
         unbound = {s: name for s, name in covers.items() if s.entry.is_waiting}
-        return Credential(application, kind, self.now + lifetime, only, covers, unbound, has_admin)
+        new = Credential(application, kind, self.now + lifetime, only, covers, unbound, has_admin, lifetime)
+        if kind == "key":
+            return new
+        live = self.live_secrets(application)
+        new.secret = secret or next(reversed(live or application.secrets), None)
+        if new.secret in live:
+            new.expires = min(new.expires, new.secret.expires)
+        blocked = self.usable_subscriptions(application, only, "blocked")
+        new.blocked = frozenset(s.entry for s in blocked if s.entry.is_running)
+        new.has_admin_after_block = kind == "opaque" and self.grants_admin(application, blocked)
+        return new
+
+    def accepting_securities(self, credential, api):
+        """A Security stops accepting a credential at once, even while its API is invalid."""
+        namespace = api.split("/")[0]
+        return {
+            name
+            for name in self.manifests[api].securities
+            if (namespace, name) not in self.deleted_securities
+            and credential.application not in self.withdrawn.get((namespace, name), ())
+        }
 
     def is_denied(self, credential, api):
         for security in self.manifests[api].securities:
@@ -263,7 +299,7 @@ class Model:
     def refusal(self, credential, entry, needs_admin):
         """Returns why the gateway must refuse the call, or None if it must admit it."""
         application = credential.application
-        securities = set(self.manifests[entry.api].securities)
+        securities = self.accepting_securities(credential, entry.api)
         is_verified_locally = credential.kind == "key" or (credential.kind == "jwt" and securities & JWT_SECURITIES)
         if not is_verified_locally and not securities & {"introspection", "soap"}:
             return "no Security accepts it"
@@ -285,7 +321,8 @@ class Model:
         if credential.kind == "opaque":
             usable = self.usable_subscriptions(application, credential.only)
             is_covered = subscription in usable
-            has_admin = credential.has_admin and self.grants_admin(application, usable)
+            was_granted = credential.has_admin or credential.has_admin_after_block
+            has_admin = was_granted and self.grants_admin(application, usable)
         else:
             is_covered = (
                 credential.covers.get(subscription) in entry.names or credential.spared.get(entry) in entry.names
@@ -293,9 +330,36 @@ class Model:
             is_to_import = subscription.is_through_import or (entry.is_edited and not entry.imported)
             is_covered |= is_to_import and bool(entry.names & set(credential.unbound.values()))
             has_admin = credential.has_admin
+        if not is_covered and credential.kind == "jwt" and entry in credential.blocked:
+            return FETCH_ANOTHER
         if not is_covered:
             return "not issued for this API"
         return "no scope" if needs_admin and not (has_admin and entry.document.scope == "admin") else None
+
+    # ---- client secrets ----
+
+    def live_secrets(self, application):
+        return [secret for secret in application.secrets if self.now < secret.expires]
+
+    def add_secret(self, application, expires=inf):
+        """A full list drops an expired secret, or else the oldest. That revokes nothing."""
+        if len(application.secrets) == MAX_SECRETS:
+            expired = [secret for secret in application.secrets if secret.expires <= self.now]
+            application.secrets.remove((expired or application.secrets)[0])
+        application.secrets.append(Secret(expires))
+        return application.secrets[-1]
+
+    def regenerate_secret(self, application):
+        for secret in application.secrets:
+            secret.expires = min(secret.expires, self.now + SECRET_GRACE)
+        return self.add_secret(application)
+
+    def revoke_secret(self, application, secret):
+        application.secrets.remove(secret)
+        if not application.secrets:
+            application.revoke_tokens()
+        for credential in application.credentials:
+            credential.is_revoked |= credential.kind != "key" and credential.secret not in application.secrets
 
     # ---- subscriptions ----
 
@@ -368,6 +432,7 @@ class Model:
             credential.is_revoked |= credential.was_spared_at(entry)
 
     def revoke_all(self, application):
+        application.secrets = []
         application.revoke_tokens()
         for credential in application.credentials:
             credential.is_revoked = True

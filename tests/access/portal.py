@@ -13,11 +13,13 @@ class Portal:
         self.installation = installation
         self.cookies = {}
 
-    def send(self, person, method, path, body=None, form=None, expect=(200, 201, 204), **query):
+    def send(self, person, method, path, body=None, form=None, expect=(200, 201, 204), authorization=None, **query):
         """Returns the response's headers and text. The person None is a visitor."""
         headers = {"Host": urlsplit(self.installation.portal_url).netloc, "X-Requested-With": "test"}
         if person in self.cookies:
             headers["Cookie"] = self.cookies[person]
+        if authorization:
+            headers["Authorization"] = authorization
         if body is not None:
             headers["Content-Type"] = "application/json"
         status, headers, text = self.installation.request(

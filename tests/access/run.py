@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from random import Random
 
+import sources  # noqa: F401 - registers its steps
 import steps
 from cluster import Failure
 from history import History

@@ -389,7 +389,7 @@ def deny(h, api, security, person):
     application = h.model.applications.get(person)
     require(h.model.denied.get((namespace, security)) is not application)
     h.model.denied[namespace, security] = application
-    h.cluster.apply_security(namespace, security, [h.clients[application]["client_id"]] if application else [])
+    h.cluster.apply_security(namespace, security, [h.client_ids[application]] if application else [])
     for other in h.model.manifests:
         h.cluster.roll_out(other)
 
@@ -577,6 +577,7 @@ def delete_application(h, name, by="by=owner"):
 def transfer(h, name, person, keep):
     application, keeps = find_application(h, name), keep.removeprefix("keep=")
     require(application.credentials and person not in h.model.suspended)
+    secrets = application.secrets
     h.sign_in(ADMINISTRATOR, ["admins"])
     query = {"owner": person} | ({} if keeps == "default" else {"keepCredentials": keeps})
     response = h.portal.ask(
@@ -587,15 +588,10 @@ def transfer(h, name, person, keep):
         h.callers[credential].owner = person
     if is_revoked:
         h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
-        h.portal.send(
-            None,
-            "POST",
-            "/oauth2/token",
-            form={"grant_type": "client_credentials", **h.clients[application]},
-            expect=(401,),
-        )
-        key = h.portal.ask(person, "POST", f"{SITE}/applications/{h.ids[application]}/keys", {"keyType": "PRODUCTION"})
-        h.clients[application]["client_secret"] = key["consumerSecret"]
+        for secret in secrets:
+            form = {"grant_type": "client_credentials", **h.client(application, secret)}
+            h.portal.send(None, "POST", "/oauth2/token", form=form, expect=(401,))
+        h.add_secret(application)
     if response.get("credentialsRevoked", False) != is_revoked:
         raise Failure("wrong report", f"the transfer responds with {response}")
 
@@ -605,16 +601,6 @@ def hand_over(h, name, person, keeps):
     """An administrator gives a suspended person's application to a colleague."""
     require(find_application(h, name).owner in h.model.suspended)
     transfer(h, name, person, keeps)
-
-
-@step(3, applications)
-def rotate_secret(h, name):
-    application = find_application(h, name)
-    require(application.credentials and application.owner not in h.model.suspended)
-    key = h.portal.ask(
-        application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/keys/PRODUCTION/regenerate-secret", {}
-    )
-    h.clients[application]["client_secret"] = key["consumerSecret"]
 
 
 @step(40, applications, entries)
@@ -664,10 +650,11 @@ def subscribe_again(h, name, word):
     subscribe(h, name, word)
 
 
-def issue(h, application, kind, lifetime, only=None):
-    credential = h.model.credential(application, application.token_kind if kind == "token" else kind, lifetime, only)
+def issue(h, application, kind, lifetime, only=None, secret=None, sends_secret=True):
+    kind = application.token_kind if kind == "token" else kind
+    credential = h.model.credential(application, kind, lifetime, only, secret)
     require(credential.covers and application.owner not in h.model.suspended)
-    h.issue(credential)
+    h.issue(credential, sends_secret)
     h.keep(credential)
 
 
@@ -690,6 +677,8 @@ def revoke(h, name, kind):
     credential = require(
         [c for c in application.credentials if (c.kind == "key") == (kind == "key") and not c.is_revoked]
     )[-1]
+    secrets = h.model.live_secrets(application)
+    require(secrets or kind == "key")
     credential.is_revoked = True
     h.promises.revoked.add(h.callers[credential])
     if kind == "key":
@@ -700,7 +689,8 @@ def revoke(h, name, kind):
             {"apikey": h.texts[credential]},
         )
     else:
-        h.portal.ask(None, "POST", "/oauth2/revoke", form={"token": h.texts[credential], **h.clients[application]})
+        form = {"token": h.texts[credential], **h.client(application, secrets[-1])}
+        h.portal.ask(None, "POST", "/oauth2/revoke", form=form)
 
 
 @step(4, PEOPLE, ["groups=staff", "groups=hr", "groups=sales", "groups=hr,sales"])
@@ -807,5 +797,5 @@ def restart_portal(h):
 
 @step(1, ["1", "70"])
 def wait_minutes(h, minutes):
-    require(h.installation.has_simulated_clock and h.texts and h.model.now < 4 * 3600)  # sessions last eight hours
+    require(h.installation.has_simulated_clock and h.callers and h.model.now < 4 * 3600)  # sessions last eight hours
     h.wait(60 * (int(minutes) - 1))
