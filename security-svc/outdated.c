@@ -14,6 +14,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "security-svc/compile.h"
+#include "security-svc/narrowing.h"
 #include "security-svc/shared_key.h"
 #include "security-svc/withdrawn.h"
 
@@ -158,6 +159,8 @@ const char *outdated_policy(const struct world *w, const struct security *s, str
 	} else if (!policy.closure && key_manager_is_withdrawn(w, s, &policy)) {
 		policy.closure = SECURITY_OTHER_KEY_MANAGER;
 	}
+	if (policy.type == SECURITY_OAUTH || policy.type == SECURITY_APIKEY)
+		narrowing_replace_audiences(s, &policy);
 	policy.deny = deny_union(a, policy.deny, s->deny);
 	/* Entries that were removed give way, because gateways could not load a longer list. */
 	if (s->deny && strlen(json_text(a, policy.deny)) > DENY_MAX_BYTES + DENY_RESERVE_BYTES)

@@ -7,7 +7,8 @@ struct security;
 struct security_policy;
 struct world;
 
-/* Removes such issuers and certificates from a policy of type jwt. The portal's issuer is kept. */
+/* Removes such issuers, certificates, audiences and values of claims from a policy of type jwt. The
+ * portal's issuer is kept. */
 void withdrawn_issuers_remove(
 	const struct world *w, const struct security *s, struct security_policy *policy);
 

@@ -40,7 +40,8 @@ struct core {
 	const struct revoked *live;	       /* by the portal */
 	struct live_document *documents;       /* from `live`, for each of contract.apis */
 	bool has_deny_lists;		       /* or lacks one that it needs */
-	uint64_t denied_claims[2];	       /* a hash of the names in them */
+	bool has_file_claims;		       /* a Security's file has rules on claims */
+	uint64_t file_claims_hash[2];	       /* of the names in those rules */
 	bool is_member;			       /* of a shared gateway */
 	uint64_t hits;
 	uint64_t misses;

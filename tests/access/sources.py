@@ -142,6 +142,23 @@ def incident(h, api):
         h.cluster.roll_out(other)
 
 
+@step(8, apis, PEOPLE)
+def narrow_claims(h, api, person):
+    """The Security lists the clients of all applications but one."""
+    removed = find_application(h, person)
+    with incident(h, api) as security:
+        clients = [client for application, client in h.client_ids.items() if application is not removed]
+        h.model.withdrawn[security] = [removed]
+        h.cluster.apply_security(*security, denied=[], claims={"client_id": clients})
+
+
+@step(4, apis)
+def replace_audience(h, api):
+    with incident(h, api) as security:
+        h.model.withdrawn[security] = list(h.client_ids)
+        h.cluster.apply_security(*security, denied=[], audience="another")
+
+
 @step(6, apis, ["lists=kept", "lists=deleted"])
 def delete_security(h, api, lists):
     with incident(h, api) as (namespace, name):

@@ -14,16 +14,26 @@ static bool opaque_token_is_for_gateway(const struct token *t, const char *login
 	       (t->audience.bytes == strlen(t->client) + 1 && str_eq(t->audience.at, t->client));
 }
 
-bool audience_check_opaque(struct decision *d, size_t scheme, const struct token *t)
+static bool opaque_token_check(
+	struct decision *d, const struct token *t, const char *audience, const char *login)
 {
-	const struct credentials *files = d->core->credentials;
-	const char *audience = d->core->contract->schemes[scheme].audience;
-
 	if (audience)
 		return token_has_audience(t, audience) ||
 		       decision_refuse_audience(d, t, &(struct contract_words){ &audience, 1 });
-	return opaque_token_is_for_gateway(t, files ? files->sets[scheme].username : NULL) ||
-	       audience_refuse_unexpected(d, t);
+	return opaque_token_is_for_gateway(t, login) || audience_refuse_unexpected(d, t);
+}
+
+bool audience_check_opaque(struct decision *d, size_t scheme, const struct token *t)
+{
+	const struct contract_scheme *s = &d->core->contract->schemes[scheme];
+	const struct credential_set *file =
+		d->core->credentials ? &d->core->credentials->sets[scheme] : NULL;
+
+	if (!opaque_token_check(d, t, s->audience, file ? file->username : NULL))
+		return false;
+	/* The Security's file is newer than the contract of an invalid API. */
+	return s->is_soap || !file || !file->endpoint ||
+	       opaque_token_check(d, t, file->audience, file->username);
 }
 
 /* Returns whether a Security with this audience would admit the tokens of other applications.

@@ -315,6 +315,11 @@ static enum refusal_id issuer_claims_check(const struct contract_issuer *s, cons
 	return REFUSAL_NONE;
 }
 
+static bool issuer_rules_are_met(const struct contract_issuer *s, const struct token *t)
+{
+	return issuer_accepts_audience(s, t) && issuer_claims_check(s, t) == REFUSAL_NONE;
+}
+
 /* Sets d->issuer to the first issuer of the requirement that accepts the token. `unverified` is
  * NULL for a cached token. */
 static enum refusal_id issuer_find(
@@ -331,6 +336,9 @@ static enum refusal_id issuer_find(
 			token_select_values(d->a, d->core, &unverified->token);
 		if (!why)
 			why = issuer_claims_check(s, t);
+		if (!why && !credentials_admit_token(d->core->credentials, c,
+				    d->required->issuers[i], t, issuer_rules_are_met))
+			why = REFUSAL_ISSUER_CLAIM;
 		if (!why) {
 			d->issuer = s;
 			d->verdict->kind =
@@ -376,6 +384,10 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 				public_issuer_explain(d->a, public_issuer_find(s->issuer));
 		else if (why == REFUSAL_ISSUER_CLAIM && unmet)
 			d->verdict->detail = claim_rule_explain(d->a, unmet, t);
+		else if (why == REFUSAL_ISSUER_CLAIM && !d->verdict->detail)
+			d->verdict->detail = arena_printf(d->a,
+				"Security %s no longer accepts the audience or the claims of this token",
+				s->security);
 	}
 	if (why != REFUSAL_AUDIENCE)
 		return decision_refuse(d, why);

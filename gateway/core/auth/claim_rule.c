@@ -51,10 +51,14 @@ static void text_add(struct str *values, char mark, const char *text)
 	str_addn(values, text, strlen(text) + 1);
 }
 
+const char *claim_value_text(struct arena *a, const struct json *v)
+{
+	return json_is_bool(v) ? json_text(a, v) : json_id(a, v);
+}
+
 static void value_add(struct str *values, const struct json *v)
 {
-	const char *text =
-		json_is_bool(v) ? json_text(values->arena, v) : json_id(values->arena, v);
+	const char *text = claim_value_text(values->arena, v);
 
 	if (!json_is_null(v))
 		text_add(values, text ? MARK_VALUE : MARK_UNREADABLE, text ? text : "");

@@ -29,6 +29,9 @@ enum claim_match {
 	CLAIM_UNREADABLE,
 };
 
+/* Returns the text as which a string, an integer or a boolean is compared, and otherwise NULL. */
+const char *claim_value_text(struct arena *a, const struct json *v);
+
 /* Appends a claim of t->payload to `values`, from which the caller makes t->values. */
 void claim_values_add(struct str *values, const struct token *t, const char *name);
 bool claim_values_have(struct texts values, const char *name);

@@ -8,6 +8,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/jwt/shared_key.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/contract/field.h"
 #include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
@@ -138,6 +139,8 @@ static bool read_key_manager(struct loader *l, const struct json *v, struct cred
 		!field_list(l, v, "keys", CREDENTIALS_MAX_KEYS, &set->n_keys))
 		return false;
 	set->endpoint = arena_dup(l->a, json_get_str(v, "endpoint"));
+	if (!str_empty(json_get_str(v, "audience")))
+		set->audience = arena_dup(l->a, json_get_str(v, "audience"));
 	set->keys = arena_alloc(l->a, (set->n_keys + 1) * sizeof(struct evp_pkey_st *));
 	json_foreach (key, json_get(v, "keys")) {
 		if (!read_key(l, key, &set->keys[i]))
@@ -255,20 +258,67 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 /* ---- issuers ---- */
 
 struct named_issuer {
-	const char *issuer; /* may be NULL with a shared key */
-	const char *shared_key;
+	/* Has the rules, but no keys. Its `issuer` may be NULL with a shared key. */
+	struct contract_issuer entry;
 	struct vec key_ids;
+	bool has_jwks;
 };
 
-static void issuer_add(struct arena *a, const struct json *v, struct credential_set *set)
+/* Reads {"azp": ["web", "kiosk"]}. */
+static bool read_issuer_claims(struct loader *l, const struct json *claims,
+	struct credential_set *set, struct claim_rules *ret)
 {
+	ret->at = arena_alloc(l->a, (json_len(claims) + 1) * sizeof(*ret->at));
+	json_foreach (claim, claims) {
+		struct claim_rule *rule = &ret->at[ret->n++];
+		struct json *texts = json_array(l->tmp);
+
+		json_foreach (value, claim)
+			json_add_str(l->tmp, texts, span_of(claim_value_text(l->tmp, value)).at);
+		if (!form_read(l, &claim_rule_form,
+			    json_format(l->tmp, "{'claim':%s,'values':%j}", json_key(claim), texts),
+			    rule))
+			return err_wrap(l->err, "claims");
+		if (!vec_has_str(&set->issuer_claims, rule->name))
+			vec_add(l->a, &set->issuer_claims, arena_dup(l->a, rule->name));
+	}
+	return true;
+}
+
+/* Only api-svc expands the placeholders that an APIPolicy's Security may have. It updates the
+ * contract for such a Security even while the API is invalid, so the file need not check it. */
+static const char *read_audience(struct arena *a, const struct json *v)
+{
+	const char *audience = json_get_str(v, "audience");
+
+	if (str_empty(audience))
+		return NULL;
+	if (strstr(audience, "{namespace}") || strstr(audience, "{api}"))
+		return SECURITY_ANY_AUDIENCE;
+	return arena_dup(a, audience);
+}
+
+static bool read_issuer(struct loader *l, const struct json *v, struct credential_set *set)
+{
+	struct arena *a = l->a;
 	struct named_issuer *named = arena_alloc(a, sizeof(*named));
 
-	named->issuer = arena_dup(a, json_get_str(v, "issuer"));
-	named->shared_key = arena_dup(a, json_get_str(v, "sharedKey"));
+	named->entry = (struct contract_issuer){ .issuer = arena_dup(a, json_get_str(v, "issuer")),
+		.shared_key = arena_dup(a, json_get_str(v, "sharedKey")),
+		.audience = read_audience(a, v),
+		.validate_subscription = json_get_bool(v, "validateSubscription", false) };
+	named->has_jwks = json_get(v, "jwksURL") != NULL;
 	json_foreach (key, json_get(v, "keys"))
 		vec_add(a, &named->key_ids, arena_dup(a, json_get_str(key, "id")));
 	vec_add(a, &set->issuers, named);
+	return read_issuer_claims(l, json_get(v, "claims"), set, &named->entry.claims);
+}
+
+static bool named_is_issuer(
+	const struct named_issuer *named, const struct contract_issuer *s, const char *iss)
+{
+	return str_eq(named->entry.shared_key, s->shared_key) &&
+	       (!named->entry.issuer || str_eq(named->entry.issuer, iss));
 }
 
 bool credentials_name_issuer(const struct credentials *credentials, const struct contract *c,
@@ -277,11 +327,42 @@ bool credentials_name_issuer(const struct credentials *credentials, const struct
 	if (!credentials || !credentials->issuers[issuer].lists_issuers)
 		return true;
 	vec_foreach (const struct named_issuer *, named, &credentials->issuers[issuer].issuers)
-		if (str_eq(named->shared_key, c->issuers[issuer].shared_key) &&
-			(!named->issuer || str_eq(named->issuer, iss)) &&
+		if (named_is_issuer(named, &c->issuers[issuer], iss) &&
 			(!key || vec_has_str(&named->key_ids, key->id)))
 			return true;
 	return false;
+}
+
+static bool named_has_signer(
+	const struct named_issuer *named, const struct contract_issuer *s, const struct token *t)
+{
+	return (s->jwks_url && named->has_jwks) ||
+	       (t->signer && t->signer->id && vec_has_str(&named->key_ids, t->signer->id));
+}
+
+/* The entries with the token's key decide. There is none for a shared key, which identifies its
+ * entries by name, or while a certificate replaces a jwksURL. Then all of the issuer's entries do.
+ */
+bool credentials_admit_token(const struct credentials *credentials, const struct contract *c,
+	size_t issuer, const struct token *t, issuer_rules_fn *accepts)
+{
+	const struct contract_issuer *s = &c->issuers[issuer];
+	bool has_signer = false;
+	bool is_accepted = false;
+
+	if (!credentials || !credentials->issuers[issuer].lists_issuers)
+		return true;
+	vec_foreach (const struct named_issuer *, named, &credentials->issuers[issuer].issuers) {
+		if (!named_is_issuer(named, s, t->issuer))
+			continue;
+		if (!named_has_signer(named, s, t))
+			is_accepted |= accepts(&named->entry, t);
+		else if (accepts(&named->entry, t))
+			return true;
+		else
+			has_signer = true;
+	}
+	return is_accepted && !has_signer;
 }
 
 static bool read_shared_key(struct loader *l, const struct json *v, struct credential_set *set)
@@ -306,8 +387,9 @@ static bool read_issuers(struct loader *l, const struct json *root, struct crede
 
 	set->lists_issuers = json_get(root, "entries") != NULL;
 	json_foreach (v, json_get(root, "entries")) {
-		issuer_add(l->a, v, set);
-		if (json_get(v, "sharedKey") && json_get(v, "key") && !read_shared_key(l, v, set))
+		const bool has_shared_key = json_get(v, "sharedKey") && json_get(v, "key");
+
+		if (!read_issuer(l, v, set) || (has_shared_key && !read_shared_key(l, v, set)))
 			return field_within(l->err, "entries", i);
 		i++;
 	}

@@ -2,7 +2,8 @@
  *
  * One file per Security, <security>.json, as security-svc writes it: {"type": …, "entries": […]}.
  * It may also have "deny" (claim_rule.h), and for API keys "consumers" (consumers.h). Of type jwt,
- * the contract has the issuers, and the file can only withdraw them and their keys.
+ * the contract has the issuers, and the file can only withdraw them, their keys, and the tokens
+ * that its own audiences and claims do not admit.
  * They are mounted into the gateway's pod and read again when they change, so a new password needs
  * no build. Passwords are hashes in the forms users of the original know: 40 hex digits (SHA-1),
  * "@sha256:{hex}", "@sha384:{hex}", "@sha512:{hex}". What the gateway says itself, to a key
@@ -22,11 +23,13 @@
 
 struct arena;
 struct contract;
+struct contract_issuer;
 struct contract_key;
 struct contract_requirement;
 struct err;
 struct evp_pkey_st;
 struct shared_key;
+struct token;
 
 enum {
 	CREDENTIALS_MAX_BYTES = 1024 * 1024, /* a Secret holds no more */
@@ -62,14 +65,16 @@ struct credential_set {
 
 	bool lists_issuers; /* jwt: otherwise, the file withdraws none */
 	struct vec issuers;
-	struct map shared_keys; /* jwt: struct shared_key *, by contract_issuer.shared_key */
+	struct vec issuer_claims; /* const char *: the names in the issuers' rules */
+	struct map shared_keys;	  /* jwt: struct shared_key *, by contract_issuer.shared_key */
 
 	/* basic: who may call; apikey: who may have keys */
 	struct user *users; /* by name; two entries of one name are two passwords */
 	size_t n_users;
 
 	/* oauth: how the key manager knows the gateway, and the gateway the key manager */
-	const char *endpoint; /* may be NULL */
+	const char *endpoint; /* NULL in a file that only has the login */
+	const char *audience; /* may be NULL */
 	const char *username;
 	const char *password;
 	struct evp_pkey_st **keys; /* empty: any certificate that is trusted */
@@ -111,6 +116,14 @@ struct shared_key *credentials_shared_key(
  * token with this `iss`. Unless `key` is NULL, the file must name that key of the issuer, too. */
 bool credentials_name_issuer(const struct credentials *credentials, const struct contract *c,
 	size_t issuer, const char *iss, const struct contract_key *key);
+
+/* Returns whether an entry accepts a token's audience and claims. */
+typedef bool issuer_rules_fn(const struct contract_issuer *entry, const struct token *t);
+
+/* Returns whether the Security's file still admits a token that the contract's issuer with that
+ * number has verified. The file is newer than the contract of an invalid API. */
+bool credentials_admit_token(const struct credentials *credentials, const struct contract *c,
+	size_t issuer, const struct token *t, issuer_rules_fn *accepts);
 
 /* Returns why the Security of a scheme admits nobody, or NULL. `credentials` may be NULL. */
 const char *credentials_closure(

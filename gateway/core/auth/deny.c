@@ -35,11 +35,18 @@ static bool issuer_lacks_list(const struct core *core, size_t issuer)
 	return core->contract->issuers[issuer].needs_deny_list;
 }
 
+/* Hashes all claim names together, by using each hash as the key for the next name. */
+static void name_hash_add(uint64_t hash[2], const char *name)
+{
+	siphash((const unsigned char *)hash, name, strlen(name), hash);
+}
+
 void deny_lists_update(struct core *core)
 {
 	uint64_t names_hash[2] = { 0 };
 
 	core->has_deny_lists = false;
+	core->has_file_claims = false;
 	/* A missing list counts too, so that the check runs and refuses that issuer's tokens. */
 	for (size_t i = 0; i < core->contract->n_issuers; i++)
 		core->has_deny_lists |= issuer_lacks_list(core, i);
@@ -48,28 +55,36 @@ void deny_lists_update(struct core *core)
 
 		core->has_deny_lists |= deny->n > 0 || core->credentials->sets[i].is_missing ||
 					core->credentials->sets[i].closure;
+		core->has_file_claims |=
+			deny->n > 0 || core->credentials->sets[i].issuer_claims.n > 0;
 		for (size_t k = 0; k < deny->n; k++)
-			/* Hash all claim names together, by using each hash as the key for the next
-			 * name. */
-			siphash((const unsigned char *)names_hash, deny->at[k].name,
-				strlen(deny->at[k].name), names_hash);
+			name_hash_add(names_hash, deny->at[k].name);
+		vec_foreach (const char *, name, &core->credentials->sets[i].issuer_claims)
+			name_hash_add(names_hash, name);
 	}
 	/* A cached token has only the claims that rules named when it was verified, so the caches
 	 * are cleared when the hash of those names changes. */
-	if (memcmp(names_hash, core->denied_claims, sizeof(names_hash)) != 0) {
+	if (memcmp(names_hash, core->file_claims_hash, sizeof(names_hash)) != 0) {
 		cache_clear(core->cache);
 		cache_clear(core->active);
 	}
-	memcpy(core->denied_claims, names_hash, sizeof(names_hash));
+	memcpy(core->file_claims_hash, names_hash, sizeof(names_hash));
 }
 
-/* Extracts into t->values every claim that a claim rule or a deny list names. */
+static void value_ensure(struct str *values, const struct token *t, const char *name)
+{
+	if (!values->overflow &&
+		!claim_values_have((struct texts){ values->ptr, values->len }, name))
+		claim_values_add(values, t, name);
+}
+
+/* Extracts into t->values every claim that the contract or a Security's file names. */
 void token_select_values(struct arena *a, const struct core *core, struct token *t)
 {
 	const struct contract_words *names = &core->contract->rule_claims;
 	struct str values;
 
-	if (names->n == 0 && !core->has_deny_lists)
+	if (names->n == 0 && !core->has_file_claims)
 		return;
 	str_init(&values, a, MAX_VALUES_BYTES);
 	for (size_t i = 0; i < names->n; i++)
@@ -77,10 +92,10 @@ void token_select_values(struct arena *a, const struct core *core, struct token 
 	for (size_t i = 0; i < sets_count(core); i++) {
 		const struct claim_rules *deny = &core->credentials->sets[i].deny;
 
-		for (size_t k = 0; k < deny->n && !values.overflow; k++)
-			if (!claim_values_have(
-				    (struct texts){ values.ptr, values.len }, deny->at[k].name))
-				claim_values_add(&values, t, deny->at[k].name);
+		for (size_t k = 0; k < deny->n; k++)
+			value_ensure(&values, t, deny->at[k].name);
+		vec_foreach (const char *, name, &core->credentials->sets[i].issuer_claims)
+			value_ensure(&values, t, name);
 	}
 	t->values = (struct texts){ values.ptr, values.overflow ? 0 : values.len };
 }

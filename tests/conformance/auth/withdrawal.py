@@ -83,6 +83,12 @@ def security_break(specs):
     specs["opaque"]["credentials"] = "absent"
 
 
+def two_entries_narrow(specs):
+    """The partner's token meets its new rule, although the gateway has cached it without that claim."""
+    specs["login"]["securityConfig"][1].update(claims={"iss": ["partner"]})
+    specs["login"]["securityConfig"][2].update(audience="other")
+
+
 def api_break(specs):
     specs["api"]["routes"].append({"path": "no slash"})
 
@@ -95,6 +101,9 @@ def what_a_security_no_longer_names_is_refused(world, _, mistake):
     for edit, refusals in (
         (lambda specs: specs["login"]["securityConfig"].pop(1), {"partner": 401}),
         (lambda specs: specs["login"]["securityConfig"].pop(2), {"rotated": 401}),
+        (lambda specs: specs["login"]["securityConfig"][1].update(claims={"sub": ["other"]}), {"partner": 401}),
+        (two_entries_narrow, {"rotated": 401}),
+        (lambda specs: specs["opaque"].update(audience="other"), {"opaque": 401}),
         (lambda specs: specs["opaque"].update(endpoint=specs["opaque"]["endpoint"] + "/other"), {"opaque": 503}),
     ):
         shop.expect(shop.valid, {})

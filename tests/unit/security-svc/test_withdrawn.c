@@ -110,6 +110,63 @@ static void a_mistake_keeps_no_removed_issuer_and_adds_none(void **state)
 	}
 }
 
+#define RULED(rules) "{issuer: 'https://staff.example', " rules "}"
+#define SHOP RULED("audience: shop, claims: {azp: [web, kiosk]}")
+
+/* Returns the audience and the claims of each entry. */
+static const char *rules_after(struct history *h, const char *spec)
+{
+	const struct security_policy policy = edit(h, spec);
+	const char *text = "";
+
+	vec_foreach (const struct security_policy_entry *, e, &policy.entries)
+		text = arena_printf(h->a, "%s%s %s;", text, e->audience ? e->audience : "-",
+			e->claims ? json_canonical(h->a, e->claims) : "-");
+	return text;
+}
+
+static void a_mistake_keeps_no_removed_client_or_audience_and_adds_none(void **state)
+{
+	static const char both[] = "shop {\"azp\":[\"web\",\"kiosk\"]};";
+	static const char web[] = "shop {\"azp\":[\"web\"]};";
+	static const char *const cases[][3] = {
+		{ SHOP, SHOP, both },
+		{ SHOP, RULED("audience: shop, claims: {azp: [web]}"), web },
+		{ SHOP, RULED("audience: shop, claims: {azp: [app, web]}"), web },
+		{ SHOP, RULED("audience: shop, claims: {azp: [app]}"), "" },
+		{ SHOP, RULED("audience: other, claims: {azp: [web, kiosk]}"), "" },
+		{ SHOP, RULED("audience: '*', claims: {azp: web}"), both },
+		{ SHOP, STAFF, both },
+		{ SHOP, RULED("claims: {azp: [web]}") "," RULED("claims: {azp: [kiosk]}"),
+			"shop {\"azp\":[\"web\"]};shop {\"azp\":[\"kiosk\"]};" },
+		{ RULED("audience: shop"), RULED("audience: shop, claims: {azp: [web]}"), web },
+		{ RULED("claims: {azp: [web]}"), SHOP, web },
+		{ RULED("audience: '*'"), RULED("audience: shop"), "shop -;" },
+		{ STAFF, RULED("audience: shop"), "" },
+		{ RULED("audience: a") "," RULED("audience: b"), RULED("audience: b"), "b -;" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct history h = history_new(*state);
+
+		edit(&h, arena_printf(h.a, ISSUERS("%s"), cases[i][0]));
+		for (int repeat = 0; repeat < 2; repeat++)
+			assert_string_equal(
+				rules_after(
+					&h, arena_printf(h.a, ISSUERS("%s," MISTAKE), cases[i][1])),
+				cases[i][2]);
+	}
+}
+
+static void a_mistake_does_not_keep_the_former_audience_of_a_key_manager(void **state)
+{
+	struct history h = history_new(*state);
+
+	edit(&h, OAUTH("one", "login") ", audience: a");
+	assert_string_equal(rules_after(&h, OAUTH("one", "absent") ", audience: '*'"), "a -;");
+	assert_string_equal(rules_after(&h, OAUTH("one", "absent") ", audience: b"), "b -;");
+}
+
 static void a_missing_secret_removes_nothing(void **state)
 {
 	struct history h = history_new(*state);
@@ -135,6 +192,11 @@ static void the_portals_issuer_is_kept(void **state)
 
 	edit(&h, ISSUERS(STAFF));
 	assert_string_equal(issuers_after(&h, ISSUERS(MISTAKE)), "https://portal ");
+	assert_string_equal(
+		rules_after(&h,
+			ISSUERS(MISTAKE
+				", {issuer: p, jwksURL: 'https://portal/keys', audience: x, claims: {azp: [web]}}")),
+		"gateway {\"azp\":[\"web\"]};");
 }
 
 static void another_key_manager_closes_the_former_one(void **state)
@@ -186,6 +248,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_mistake_keeps_no_removed_issuer_and_adds_none),
+		WITH_ARENA(a_mistake_keeps_no_removed_client_or_audience_and_adds_none),
+		WITH_ARENA(a_mistake_does_not_keep_the_former_audience_of_a_key_manager),
 		WITH_ARENA(a_missing_secret_removes_nothing),
 		WITH_ARENA(the_portals_issuer_is_kept),
 		WITH_ARENA(another_key_manager_closes_the_former_one),

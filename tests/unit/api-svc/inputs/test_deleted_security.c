@@ -213,7 +213,7 @@ static void a_later_member_reports_that_the_shared_default_is_closed(void **stat
 	sharing_add_member(s, "later", "/later");
 	served_put(s, "API", "other",
 		"'spec':{'sharedGateway':'team','basePath':'/other','security':['login'],"
-		"'definition':{'swaggerConfigmapNames':['doc']}}");
+		"'definition':{'configmapName':'doc'}}");
 	sharing_settle(s);
 	sharing_says(s, KIND_API, "later", "ResolvedRefs", "its member \"store\" still uses");
 	sharing_says(s, KIND_API, "other", "ResolvedRefs", "True");

@@ -1,8 +1,10 @@
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
@@ -155,6 +157,44 @@ static void broken_files_are_refused_without_quoting_them(void **state UNUSED)
 		reads(a, credentials_new(a, &contract), 0, "{\"type\":\"basic\",\"entries\":[]}"));
 }
 
+#define FETCHED(audience) "{'issuer':'i','jwksURL':'https://keys','audience':'" audience "'}"
+#define CERTIFIED(audience) "{'issuer':'i','keys':[{'id':'k'}],'audience':'" audience "'}"
+
+static void the_entries_with_a_tokens_key_decide_on_its_audience(void **state UNUSED)
+{
+	static const struct {
+		const char *entries;
+		bool is_admitted;
+	} cases[] = {
+		{ FETCHED("shop/store"), true },
+		{ FETCHED("other"), false },
+		{ FETCHED("other") "," FETCHED("shop/store"), true },
+		{ FETCHED("other") "," CERTIFIED("shop/store"), false },
+		{ CERTIFIED("shop/store"), true },
+		{ CERTIFIED("other"), false },
+		{ FETCHED("{namespace}/{api}"), true },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct contract_issuer issuer = { .issuer = "i", .jwks_url = "https://keys" };
+	const struct contract c = { .issuers = &issuer, .n_issuers = 1 };
+	const struct token t = { .issuer = "i",
+		.audience = { "shop/store", sizeof("shop/store") },
+		.signer = &(struct contract_key){ 0 } };
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct credentials *files = credentials_new(a, &c);
+		const char *text =
+			json_text(a, json_format(a, arena_printf(a, "{'type':'jwt','entries':[%s]}",
+							    cases[i].entries)));
+		struct err err;
+
+		assert_true(credential_set_read_jwt(a, text, strlen(text), files->issuers, &err));
+		if (credentials_admit_token(files, &c, 0, &t, issuer_accepts_audience) !=
+			cases[i].is_admitted)
+			fail_msg("%s", text);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -163,6 +203,7 @@ int main(void)
 		cmocka_unit_test(what_is_wrong_with_credentials_has_its_own_code),
 		cmocka_unit_test(nobody_is_let_in_by_what_is_not_loaded),
 		cmocka_unit_test(broken_files_are_refused_without_quoting_them),
+		cmocka_unit_test(the_entries_with_a_tokens_key_decide_on_its_audience),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
