@@ -1,6 +1,7 @@
 #include "cli/manifests/review/changes.h"
 
 #include "cli/manifests/review/calls.h"
+#include "cli/manifests/review/ended_credentials.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/tokens.h"
@@ -13,11 +14,13 @@ void changes_of_installation(struct review *r UNUSED)
 void changes_of_security(struct review *r, const struct security *s)
 {
 	tokens_review_security(r, s);
+	ended_credentials_review_security(r, s);
 }
 
 void changes_of_api(struct review *r, const struct inputs *in, const struct contract *contract)
 {
 	trusted_headers_review(r, in, contract);
+	ended_credentials_review_api(r, in);
 	if (!contract)
 		return;
 	calls_review(r, contract);
