@@ -28,6 +28,11 @@ const char *owner_group(const char *owner)
 	return owner && str_starts(owner, GROUP_PREFIX) ? owner + strlen(GROUP_PREFIX) : NULL;
 }
 
+const char *owner_text(struct arena *a, const char *owner)
+{
+	return owner_group(owner) ? arena_printf(a, "team %s", owner_group(owner)) : owner;
+}
+
 bool owner_includes(const char *owner, const struct caller *c)
 {
 	const char *group = owner_group(owner);

@@ -22,6 +22,9 @@ const char *owner_of_group(struct arena *a, const char *group);
 /* Returns the group's name, or NULL if the owner is a user. */
 const char *owner_group(const char *owner);
 
+/* Returns the owner as the pages name it, such as "alice" or "team payments". */
+const char *owner_text(struct arena *a, const char *owner);
+
 /* Returns whether the caller is that user, or a member of that group. */
 bool owner_includes(const char *owner, const struct caller *c);
 

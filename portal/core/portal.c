@@ -3,6 +3,7 @@
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/identity.h"
@@ -21,6 +22,17 @@ static const char *settings_group(const struct json *config_map)
 	return str_eq(name, MARKS_CONFIG_MAP) ? MARKS_CONFIG_MAP : identity_group(config_map);
 }
 
+/* Tags a user's binding (people/binding.h) with its address in lower case. */
+static struct vec settings_tags(struct arena *a, const struct json *config_map)
+{
+	const char *address = json_get_str(json_get(config_map, "data"), "email");
+	struct vec tags = { 0 };
+
+	if (!str_empty(address))
+		vec_add(a, &tags, str_lower(a, address));
+	return tags;
+}
+
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url)
 {
 	*p = (struct portal){ .ns = ns, .system_ns = system_ns, .url = url };
@@ -30,7 +42,8 @@ void portal_init(struct portal *p, const char *ns, const char *system_ns, const 
 		.removed = p->deleted_applications });
 	p->portal_apis = indexer_new((struct indexer_options){ .leave_out = "document" });
 	p->apis = indexer_new((struct indexer_options){ .group = NULL });
-	p->settings = indexer_new((struct indexer_options){ .group = settings_group });
+	p->settings = indexer_new(
+		(struct indexer_options){ .group = settings_group, .tags = settings_tags });
 	p->secrets = indexer_new((struct indexer_options){ .group = NULL });
 	p->catalog = catalog_new(p->portal_apis, p->settings, p->ns);
 	p->arena = arena_new();

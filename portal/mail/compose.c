@@ -16,6 +16,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/email.h"
 #include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
@@ -23,6 +24,7 @@
 #include "portal/mail/ledger.h"
 #include "portal/mail/message.h"
 #include "portal/mail/notice.h"
+#include "portal/mail/recipients.h"
 #include "portal/people/binding.h"
 #include "portal/people/provider.h"
 
@@ -67,6 +69,12 @@ static const char *user_address(const struct composer *c, const char *user)
 	return arena_dup(c->t->arena, binding_address(c, &b));
 }
 
+static void user_addresses_add(const struct composer *c, struct vec *addresses, struct vec users)
+{
+	vec_foreach (const char *, user, &users)
+		address_add(c->t->arena, addresses, user_address(c, user));
+}
+
 static bool person_gets_requests(
 	const struct composer *c, const struct binding *b, const struct entry *e)
 {
@@ -109,8 +117,8 @@ static void subscriber_add(void *arg, const struct application *app)
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions)
 		if ((!all->api || entry_has_id(all->api, s->api)) && !str_eq(s->status, "REJECTED"))
-			address_add(all->composer->t->arena, &all->addresses,
-				user_address(all->composer, notice_recipient(app, s)));
+			user_addresses_add(all->composer, &all->addresses,
+				recipients_of(all->composer->t, app, s));
 }
 
 /* ---- texts ---- */
@@ -126,12 +134,12 @@ static void mails_add(
 	}
 }
 
-static void user_mail_add(
-	const struct composer *c, const char *user, const char *subject, const char *body)
+static void users_mail_add(
+	const struct composer *c, struct vec users, const char *subject, const char *body)
 {
 	struct vec to = { .n = 0 };
 
-	address_add(c->t->arena, &to, user_address(c, user));
+	user_addresses_add(c, &to, users);
 	mails_add(c, &to, subject, body);
 }
 
@@ -181,7 +189,7 @@ static void request_compose(struct composer *c, const struct entry *e, const str
 			plan, api_name(a, e), c->t->portal->url, message_inline(a, user),
 			address ? address : "no verified address",
 			message_inline(a, json_get_str(notice, "name")),
-			message_inline(a, json_get_str(notice, "owner")),
+			message_inline(a, owner_text(a, json_get_str(notice, "owner"))),
 			reason_text(a, "The user wrote:", notice)));
 }
 
@@ -192,7 +200,7 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 	const char *verb = is_approved ? "approved" : "declined";
 	const char *plan = plan_title(a, e, notice);
 
-	user_mail_add(c, json_get_str(notice, "user"),
+	users_mail_add(c, json_texts(a, json_get(notice, "users")),
 		arena_printf(a, "%s: the plan %s was %s", api_name(a, e), plan, verb),
 		arena_printf(a, "Your request for the plan %s of %s was %s.\n\n%s%s", plan,
 			api_name(a, e), verb,
@@ -208,7 +216,7 @@ static void hold_compose(struct composer *c, const struct entry *e, const struct
 	struct arena *a = c->t->arena;
 	struct vec publishers;
 
-	user_mail_add(c, json_get_str(notice, "user"),
+	users_mail_add(c, json_texts(a, json_get(notice, "users")),
 		arena_printf(a, "%s: your subscription waits for approval", api_name(a, e)),
 		arena_printf(a,
 			"Your keys and tokens do not work at %s until a publisher approves your subscription.\n%s\n\n%s",
@@ -227,8 +235,31 @@ static void hold_compose(struct composer *c, const struct entry *e, const struct
 			api_name(a, e), c->t->portal->url));
 }
 
-/* Mails an owner, and the users who subscribed its applications, that the account was suspended or
- * resumed. Only the notice of a suspension has a reason. */
+static void block_compose(
+	const struct composer *c, const struct entry *e, const struct json *notice)
+{
+	struct arena *a = c->t->arena;
+	const char *status = json_get_str(notice, "status");
+	const char *verb = "blocked";
+	const char *effect = "The API refuses your keys and tokens until a publisher unblocks it.";
+
+	if (str_eq(status, "PROD_ONLY_BLOCKED")) {
+		verb = "blocked for production";
+		effect = "The API refuses your production keys until a publisher unblocks it.";
+	} else if (str_eq(status, "UNBLOCKED")) {
+		verb = "unblocked";
+		effect = "If the block has revoked one of your API keys, add a new key.";
+	}
+	users_mail_add(c, json_texts(a, json_get(notice, "users")),
+		arena_printf(a, "%s: your subscription is %s", api_name(a, e), verb),
+		arena_printf(a, "Your subscription to %s is %s.\n%s\n\n%s", api_name(a, e), verb,
+			effect,
+			application_text(c, json_get_str(notice, "name"),
+				json_get_str(notice, "application"))));
+}
+
+/* Mails an owner, or the members who subscribed a team's applications, that the account was
+ * suspended or resumed. Only the notice of a suspension has a reason. */
 static void suspension_compose(const struct composer *c, const struct json *notice)
 {
 	const bool is_resumed = !json_get_str(notice, "reason");
@@ -241,7 +272,7 @@ static void suspension_compose(const struct composer *c, const struct json *noti
 		is_resumed ? "Your API access is resumed" : "Your API access is suspended",
 		arena_printf(c->t->arena,
 			"The keys and tokens of %s %s.\n\n%s/devportal/applications\n%s",
-			message_inline(c->t->arena, owner),
+			message_inline(c->t->arena, owner_text(c->t->arena, owner)),
 			is_resumed ? "work again"
 				   : "are refused until a publisher resumes the account",
 			c->t->portal->url,
@@ -286,7 +317,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	if (percent == 100)
 		is_due = ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s);
 	if (is_due)
-		user_mail_add(c, notice_recipient(&app, s),
+		users_mail_add(c, recipients_of(t, &app, s),
 			arena_printf(
 				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
 			arena_printf(a,
@@ -338,7 +369,7 @@ static void expiry_compose(void *arg, const struct application *app)
 		const int64_t forget_s = c->t->now_s + (int64_t)(EXPIRY_DAYS + 1) * DAY_S;
 
 		if (ledger_take_warning(&c->ledger, id, forget_s))
-			user_mail_add(c, notice_recipient(app, app->subscriptions.at[0]),
+			users_mail_add(c, recipients_of(c->t, app, app->subscriptions.at[0]),
 				arena_printf(a, "A key of %s expires on %s", app->name, day),
 				arena_printf(a,
 					"Add a new key for each of these, and give it to your program:\n\n%s\n%s",
@@ -400,6 +431,8 @@ static void notice_compose(struct composer *c, const struct json *notice)
 			decision_compose(c, e, notice);
 		else if (str_eq(kind, NOTICE_HOLD) && entry_has_id(e, api))
 			hold_compose(c, e, notice);
+		else if (str_eq(kind, NOTICE_BLOCK) && entry_has_id(e, api))
+			block_compose(c, e, notice);
 }
 
 void mail_compose(struct txn *t, const struct json *notices, struct mailing *ret)

@@ -14,6 +14,7 @@
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/mail/recipients.h"
 #include "portal/people/people.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/listed.h"
@@ -178,10 +179,10 @@ static struct json *request_view(struct txn *t, const struct application *app,
 		"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'status':%s,'policy':%s,"
 		"'requested':%l,'reason':%s,"
 		"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j,'qualifier':%s}}",
-		s->id, app->name, app->owner, app->contact, s->since_s, s->status, s->policy,
-		s->requested_s > 0 ? s->requested_s : s->since_s, s->reason, s->requested_policy,
-		e->id, e->title, e->version, plans_offered(t->arena, e, &t->caller),
-		site_qualifier(t, e));
+		s->id, app->name, app->owner, contact_for_publishers(t, app), s->since_s, s->status,
+		s->policy, s->requested_s > 0 ? s->requested_s : s->since_s, s->reason,
+		s->requested_policy, e->id, e->title, e->version,
+		plans_offered(t->arena, e, &t->caller), site_qualifier(t, e));
 
 	subscriber_view_complete(t, row, app, s);
 	return row;

@@ -8,6 +8,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/mail/recipients.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/precondition.h"
@@ -137,4 +138,5 @@ void subscriber_view_complete(struct txn *t, struct json *row, const struct appl
 	json_set_bool(
 		t->arena, row, "ownerIsBlocked", owner_is_blocked_elsewhere(t, app->owner, s));
 	json_set_bool(t->arena, row, "ownerIsSuspended", suspension_of(t, app->owner));
+	json_set_bool(t->arena, row, "lacksRecipient", recipients_of(t, app, s).n == 0);
 }

@@ -18,6 +18,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/mail/recipients.h"
 #include "portal/people/binding.h"
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/claim.h"
@@ -388,10 +389,7 @@ static bool user_is_of_owner(struct txn *t, const char *user, const char *owner)
  * that is a group, which has no address. */
 static void recipients_transfer(struct txn *t, struct application *app, const char *owner)
 {
-	const char *former_address = binding_watched(t, t->arena, app->owner).email;
-
-	if (app->contact && str_eq_nocase(app->contact, former_address) &&
-		!user_is_of_owner(t, app->owner, owner))
+	if (address_is_of_outsider(t, app->contact, owner))
 		app->contact = binding_watched(t, t->arena, owner).email;
 	vec_foreach (struct subscription *, s, &app->subscriptions)
 		if (!user_is_of_owner(t, s->user, owner))

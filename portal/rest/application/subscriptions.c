@@ -22,6 +22,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/mail/notice.h"
+#include "portal/mail/recipients.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/blocked_owners.h"
@@ -118,6 +119,7 @@ static void subscriber_add(struct listing *l, const char *text, size_t n)
 	s = application_subscription_to(&app, l->api);
 	if (!s)
 		return;
+	app.contact = contact_for_publishers(l->t, &app);
 	row = json_prune(json_format(a,
 		"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
 		"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s,'keepsCredentials':%b}",
@@ -508,7 +510,12 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	}
 	if (!is_block)
 		s->keeps_credentials = false;
+	const bool changes_block = !str_eq(s->status, status) && !str_eq(status, "REJECTED") &&
+				   (is_block || subscription_has_block(s));
+
 	s->status = status;
+	if (changes_block)
+		notice_block(t, &app, s);
 	change_finish(t, &app, s);
 }
 

@@ -46,7 +46,11 @@ function contactsView(api, subscribers) {
 			' ',
 		],
 		missing > 0 &&
-			el('span', { class: 'soft' }, `${counted(missing, 'subscriber')} gave no address.`),
+			el(
+				'span',
+				{ class: 'soft' },
+				`There is no address for ${counted(missing, 'subscriber')}.`,
+			),
 	);
 }
 

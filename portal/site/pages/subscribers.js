@@ -17,9 +17,10 @@ export const callerName = (row) =>
 // Only administrators may open the applications of others, so anybody else gets no id and no link.
 export const applicationLink = (name, id) =>
 	id ? el('a', { href: `/devportal/applications/${id}` }, name) : name;
-export const ownerCell = ({ owner, contact }) => [
+export const ownerCell = ({ owner, contact, lacksRecipient }) => [
 	el('div', {}, ownerText(owner)),
 	mailLink(contact),
+	lacksRecipient && el('div', {}, el('span', { class: 'mark caution' }, 'No member gets mail')),
 ];
 
 // Marks an owner who is suspended, or whom a publisher has blocked with another application.

@@ -127,7 +127,7 @@ export function transferForm(application, who, again) {
 					el(
 						'p',
 						{},
-						'Check its contact afterwards: the portal replaces only the verified address of an owner who loses access.',
+						'Check its contact afterwards: the portal replaces only the verified address of a person who then has no access.',
 					),
 				],
 				() =>

@@ -58,7 +58,7 @@ request() {
 mails() { jq -secr --arg subject "$1" ".[] | select(.subject | startswith(\$subject)) | .$2" "$TMP/mails"; }
 
 test_request_decision_and_deprecation_reach_verified_addresses() {
-	local id
+	local id action
 	with_server secretName=login
 	offer Shop
 	request dan Shop >"$TMP/dan"
@@ -74,12 +74,18 @@ test_request_decision_and_deprecation_reach_verified_addresses() {
 	eventually expect '["bob@example.com"]' mails 'Shop v1: the plan Gold was approved' to
 	mails 'Shop v1: the plan' body | grep -x '> Welcome'
 
+	# The second block changes nothing, and neither does the second unblock.
+	for action in block block unblock unblock; do send ann "publisher/v1/subscriptions/$action-subscription?subscriptionId=$id" '{}'; done
+	eventually mails 'Shop v1: your subscription is unblocked' to
+
 	# Both replicas see the change.
 	k patch portalapi shop --type=merge -p '{"spec": {"state": "DEPRECATED", "sunset": "2099-01-01"}}'
 	eventually mails 'Shop v1 is deprecated' to
 	k patch portalapi shop --type=merge -p '{"spec": {"state": "PUBLISHED"}}'
 	eventually mails 'Shop v1 is not deprecated' to
 	expect '["bob@example.com"]' mails 'Shop v1 is deprecated' to
+	expect '["bob@example.com"]' mails 'Shop v1: your subscription is blocked' to
+	expect '["bob@example.com"]' mails 'Shop v1: your subscription is unblocked' to
 	mails 'Shop v1 is deprecated' body | grep 'ends on 2099-01-01'
 	fails grep -e '\["dan@' -e other@ "$TMP/mails"
 }

@@ -261,6 +261,71 @@ static void suspension_of_a_team_is_mailed_to_those_who_subscribed(void **state)
 	assert_int_equal(compose(s), 1);
 }
 
+static void groups_record(struct scene *s, const char *user, const char *group)
+{
+	user_put(s, user, "https://id", arena_printf(s->a, "','groups':'[\\'%s\\']", group));
+}
+
+static void member_sign_in(struct scene *s, const char *user)
+{
+	groups_record(s, user, "sales");
+	as(user, ROLE_SUBSCRIBER);
+	vec_add(s->a, &scene_caller.groups, arena_dup(s->a, "sales"));
+}
+
+/* Returns the addresses that are told of the owner's suspension. */
+static const char *suspension_recipients(struct scene *s, const char *owner)
+{
+	const char *all = "";
+
+	json_add(
+		notices, json_format(s->a, "{'kind':'suspension','owner':%s,'reason':'-'}", owner));
+	compose(s);
+	vec_foreach (const struct mail *, m, &mailing.mails)
+		all = arena_printf(s->a, "%s%s;", all, m->to);
+	return all;
+}
+
+static void mail_and_contact_of_a_team_skip_people_without_access(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+	const char *list = arena_printf(s->a, PUBLISHER "/subscriptions?apiId=%s", api);
+
+	member_sign_in(s, "ann");
+	const char *app =
+		text_of(ask(s, "POST", STORE "/applications",
+				"{'name':'till','owner':'group:sales','contact':'Ann@example.com'}")
+				.json,
+			"applicationId");
+
+	subscribe(s, app, api, "Gold");
+	member_sign_in(s, "bob");
+	subscribe(s, app, put_running(s, "Stock", "v1", ""), "Gold");
+	as("admin", ROLE_ADMIN);
+	assert_string_equal(
+		suspension_recipients(s, "group:sales"), "ann@example.com;bob@example.com;");
+	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "Ann@"));
+
+	groups_record(s, "ann", "lab");
+	assert_string_equal(suspension_recipients(s, "group:sales"), "bob@example.com;");
+	assert_int_equal(compose_in_state(s, "DEPRECATED"), 1);
+	assert_string_equal(((struct mail *)mailing.mails.at[0])->to, "bob@example.com");
+	assert_null(strstr(ask(s, "GET", list, NULL).text, "Ann@"));
+	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "\"lacksRecipient\":false"));
+
+	ask(s, "POST", "/api/portal/v1/customers/suspend", "{'owner':'bob','reason':'has left'}");
+	assert_string_equal(suspension_recipients(s, "group:sales"), "");
+	assert_string_equal(suspension_recipients(s, "bob"), "bob@example.com;");
+	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "\"lacksRecipient\":true"));
+
+	ask(s, "POST",
+		arena_printf(
+			s->a, "/api/am/admin/v0.16/applications/%s/change-owner?owner=pat", app),
+		NULL);
+	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "\"contact\":\"pat@example.com\""));
+}
+
 static void request_goes_to_the_publishers_of_its_namespace(void **state)
 {
 	struct scene *s = *state;
@@ -291,6 +356,7 @@ int main(void)
 		SCENE_TEST(a_quota_of_cost_is_mailed_with_its_unit),
 		SCENE_TEST(expiry_is_mailed_once_a_week_before),
 		SCENE_TEST(suspension_of_a_team_is_mailed_to_those_who_subscribed),
+		SCENE_TEST(mail_and_contact_of_a_team_skip_people_without_access),
 		SCENE_TEST(request_goes_to_present_publishers_only),
 		SCENE_TEST(accounts_cause_few_mails_a_day),
 		SCENE_TEST(deprecation_is_mailed_once_to_each_owner_and_few_times_a_day),
