@@ -3,7 +3,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
 
@@ -50,4 +52,30 @@ void fault_reply(struct txn *t, int status, const char *fmt, ...)
 		json_format(t->arena,
 			"{'code':%d,'message':%s,'description':%s,'moreInfo':'','error':[]}",
 			status, fault_reason(status), description));
+}
+
+const char *fault_detail(struct txn *t, const char *fmt, ...)
+{
+	char detail[DESCRIPTION_MAX];
+	va_list args;
+
+	if (t->request && str_eq(web_header(t->request, "x-requested-with"), "devportal"))
+		return "";
+	va_start(args, fmt);
+	(void)vsnprintf(detail, sizeof(detail), fmt, args);
+	va_end(args);
+	return arena_dup(t->arena, detail);
+}
+
+bool fault_require_name(struct txn *t, const char *what, const char *text)
+{
+	if (name_is_title(text))
+		return true;
+	if (str_empty(text))
+		fault_reply(t, 400, "%s is missing: enter some text", what);
+	else
+		fault_reply(t, 400,
+			"%s is too long or has control characters: use one short line%s", what,
+			fault_detail(t, " of at most 200 bytes"));
+	return false;
 }

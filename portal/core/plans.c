@@ -87,3 +87,10 @@ const struct json *plans_find(const struct json *plans, const char *name)
 			return plan;
 	return NULL;
 }
+
+const char *plans_title(const struct entry *e, const char *name)
+{
+	const char *title = e ? json_get_str(plans_find(e->plans, name), "title") : NULL;
+
+	return title ? title : name;
+}

@@ -34,4 +34,7 @@ struct json *plans_names(struct arena *a, const struct entry *e, const struct ca
 /* Returns the plan with that name from a JSON array of plans, or NULL. */
 const struct json *plans_find(const struct json *plans, const char *name);
 
+/* Returns the title of the entry's plan of that name, or else the name. */
+const char *plans_title(const struct entry *e, const char *name);
+
 #endif

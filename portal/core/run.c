@@ -164,14 +164,16 @@ static void reply_with_error(struct txn *t, const struct err *err)
 
 	t->events = t->notices = (struct vec){ .n = 0 };
 	t->response = (struct web_response){ .status = 0 };
+	t->cause = arena_dup(t->arena, err->msg);
 	if (err->code == ERR_CONFLICT)
 		fault_reply(t, 409,
 			"the object was changed by other requests at the same time: try again");
 	else if (is_transient)
-		fault_reply(t, 503, "the Kubernetes API server is unavailable: try again");
+		fault_reply(t, 503, "the portal cannot read or save data now%s: try again",
+			fault_detail(t, ", because the Kubernetes API server is unavailable"));
 	else
-		fault_reply(t, err->code == ERR_LIMIT ? 413 : 500, "cannot save the change: %s",
-			err->msg);
+		fault_reply(t, err->code == ERR_LIMIT ? 413 : 500,
+			"the portal cannot save the change%s", fault_detail(t, ": %s", err->msg));
 	if (is_transient)
 		web_reply_header(t->arena, &t->response, "Retry-After", "5");
 }

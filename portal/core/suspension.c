@@ -9,6 +9,7 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
@@ -56,6 +57,6 @@ bool suspension_require_none(struct txn *t, const char *owner)
 	if (!suspension_of(t, owner))
 		return true;
 	fault_reply(t, 403, "the account of %s is suspended: the application's page has the reason",
-		owner);
+		owner_text(t->arena, owner));
 	return false;
 }

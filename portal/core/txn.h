@@ -94,6 +94,7 @@ struct txn {
 	struct caller caller;
 	int64_t now_s;
 	struct web_response response;
+	const char *cause; /* of a failure, for the log; it may contain internal names */
 
 	/* Handlers fill these members through the functions below. */
 	struct vec reads;   /* struct txn_read * */
@@ -141,9 +142,11 @@ struct txn_fetch {
 	const char *console_user;
 
 	bool done;
-	int status;	   /* 0 if there was no response, and body then has the reason */
-	bool is_too_large; /* the status is 0 because the response's body exceeded the limit */
-	const char *body;  /* never NULL once done */
+	int status;	    /* 0 if there was no response, and body then has the reason */
+	bool is_too_large;  /* the status is 0 because the response's body exceeded the limit */
+	bool is_timeout;    /* the status is 0 because the response took too long */
+	bool is_over_limit; /* the status is 0 because the console has too many calls */
+	const char *body;   /* never NULL once done */
 	size_t body_n;
 	struct vec lines; /* char *, the raw header lines of the response */
 	int took_ms;

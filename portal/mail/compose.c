@@ -156,10 +156,7 @@ static const char *api_name(struct arena *a, const struct entry *e)
 
 static const char *plan_title(struct arena *a, const struct entry *e, const struct json *notice)
 {
-	const char *name = json_get_str(notice, "plan");
-	const char *title = json_get_str(plans_find(e->plans, name), "title");
-
-	return message_inline(a, title ? title : name);
+	return message_inline(a, plans_title(e, json_get_str(notice, "plan")));
 }
 
 static const char *reason_text(struct arena *a, const char *heading, const struct json *notice)

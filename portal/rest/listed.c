@@ -51,7 +51,8 @@ const struct entry *api_listed(struct txn *t, const char *id)
 		return NULL;
 	if (e && people_may_open(&t->caller, e))
 		return e;
-	fault_reply(t, 404, "there is no API \"%.200s\"", id);
+	fault_reply(t, 404, "there is no API%s: it may have been deleted",
+		fault_detail(t, " \"%.200s\"", id));
 	return NULL;
 }
 

@@ -7,8 +7,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
-#include "portal/core/entry.h"
+#include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/owner.h"
+#include "portal/core/plans.h"
+#include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/blocked_owners.h"
@@ -20,8 +23,11 @@ static const char *etag_of(struct arena *a, const struct json *facts)
 	return arena_printf(a, "\"%.32s\"", sha256_hex(a, text, strlen(text)));
 }
 
-static const char *subscription_summary(struct arena *a, const struct subscription *s)
+static const char *subscription_summary(struct txn *t, const struct subscription *s)
 {
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+	struct arena *a = t->arena;
+
 	if (subscription_has_block(s))
 		return "it is now blocked";
 	if (str_eq(s->status, "REJECTED"))
@@ -29,8 +35,9 @@ static const char *subscription_summary(struct arena *a, const struct subscripti
 	if (str_eq(s->status, "ON_HOLD"))
 		return "it now waits for approval";
 	if (s->requested_policy)
-		return arena_printf(a, "it now waits for the plan %s", s->requested_policy);
-	return arena_printf(a, "it is now active with the plan %s", s->policy);
+		return arena_printf(
+			a, "it now waits for the plan %s", plans_title(e, s->requested_policy));
+	return arena_printf(a, "it is now active with the plan %s", plans_title(e, s->policy));
 }
 
 struct tagged_state state_of_subscription(struct txn *t, const struct application *app,
@@ -45,7 +52,7 @@ struct tagged_state state_of_subscription(struct txn *t, const struct applicatio
 
 	return (struct tagged_state){ etag_of(a, facts),
 		arena_printf(a, "the subscription of \"%s\"", app->name),
-		arena_printf(a, "%s%s%s", subscription_summary(a, s),
+		arena_printf(a, "%s%s%s", subscription_summary(t, s),
 			is_blocked ? ", and its owner is blocked" : "",
 			is_suspended ? ", and its owner is suspended" : "") };
 }
@@ -62,7 +69,7 @@ struct tagged_state state_of_application(struct txn *t, const struct application
 	return (struct tagged_state){ etag_of(a, facts), "the application",
 		arena_printf(a,
 			"it is now named \"%s\", belongs to %s%s, and has %zu subscription%s and %s%s",
-			app->name, app->owner, is_suspended ? " (suspended)" : "",
+			app->name, owner_text(a, app->owner), is_suspended ? " (suspended)" : "",
 			app->subscriptions.n, app->subscriptions.n == 1 ? "" : "s",
 			app->contact ? "the contact " : "no contact",
 			app->contact ? app->contact : "") };
@@ -103,10 +110,12 @@ struct tagged_state state_of_suspension(
 	const struct json *facts = json_format(a, "[%s,%s,%s,%s]", owner, user,
 		json_get_str(suspension, "reason"), json_get_str(suspension, "since"));
 
-	return (struct tagged_state){
-		etag_of(a, facts), arena_printf(a, "the suspension of %s", owner),
-		user ? arena_printf(a, "%s has suspended this owner again", user) : "it has ended"
-	};
+	return (struct tagged_state){ etag_of(a, facts),
+		arena_printf(a, "the suspension of %s", owner_text(a, owner)),
+		user ? arena_printf(a,
+			       "%s has suspended this owner, and the reason remains \"%.400s\"",
+			       user, json_get_str(suspension, "reason"))
+		     : "it has ended" };
 }
 
 bool precondition_check(struct txn *t, struct tagged_state present)

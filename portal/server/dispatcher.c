@@ -127,7 +127,7 @@ static void end_request(struct job *j)
 	if (failed) {
 		j->dispatcher->counts.failed++;
 		log_error("request failed", kv_str("path", t->request->path),
-			kv_int("status", t->response.status));
+			kv_int("status", t->response.status), kv_str("err", t->cause));
 	}
 	web_server_reply(j->exchange, &t->response);
 }

@@ -124,6 +124,7 @@ static void send_request(const struct fetcher *x, struct arena *a, struct txn_fe
 	} else if (!http_ask(a, http, &q, &r, &err)) {
 		fail(f, arena_dup(a, err.msg));
 		f->is_too_large = r.body.overflow;
+		f->is_timeout = err.code == ERR_TIMEOUT;
 	} else {
 		f->status = (int)r.status;
 		f->body = r.body.ptr;
@@ -148,6 +149,7 @@ static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f
 	}
 	if (!slot || user_calls >= FETCH_MAX_CONSOLE_USER) {
 		fail(f, "too many calls from the portal's pages at the same time: try again");
+		f->is_over_limit = true;
 		return;
 	}
 	/* Hold the slot meanwhile, because other handlers run while send_request waits. */

@@ -11,8 +11,11 @@
 #include "lib/bus/store.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
+#include "lib/svc/log.h"
 #include "portal/usage/month.h"
 #include "portal/usage/total.h"
+
+#define MIGRATING "the monthly totals of an earlier release are being migrated"
 
 enum {
 	REPORT_BYTES = 16 * 1024 * 1024,
@@ -31,11 +34,13 @@ static int record_compare(const void *x, const void *y)
 	return order ? order : (a->sequence < b->sequence) - (a->sequence > b->sequence);
 }
 
-static const char *failure_of(struct arena *a, const struct err *err)
+/* Logs the error, which names subjects of the bus, and returns a message for the user. */
+static const char *failure_of(const struct err *err)
 {
-	return arena_printf(a,
-		"usage cannot be read now (%s): try again later; API calls are not affected",
-		err->msg);
+	if (str_eq(err->msg, MIGRATING))
+		return "usage cannot be read now, because " MIGRATING ": try again later";
+	log_error("usage cannot be read", kv_str("err", err->msg));
+	return "usage cannot be read now: try again later; API calls are not affected";
 }
 
 /* Returns the start of the earliest day among these daily totals, but at most latest_s. */
@@ -108,7 +113,7 @@ static const char *days_read(
 	     first_day_read(x->bus, a, wanted, ret, &err);
 	x->readers--;
 	if (!ok)
-		return failure_of(a, &err);
+		return failure_of(&err);
 	return more ? "there is too much usage for one report: choose fewer days" : NULL;
 }
 
@@ -123,8 +128,7 @@ static bool migration_check(struct bus *b, struct arena *a, struct err *err)
 		return false;
 	vec_foreach (const struct bus_record *, cursor, &found)
 		if (!json_get_bool(json_parse(a, cursor->text, cursor->n, err), "migrated", false))
-			return err_set(err, ERR_UNAVAILABLE,
-				"the monthly totals of an earlier release are being migrated");
+			return err_set(err, ERR_UNAVAILABLE, MIGRATING);
 	return true;
 }
 
@@ -176,7 +180,7 @@ static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
 	if (!str_starts(wanted->filter, MONTH_PREFIX))
 		wanted->failure = arena_dup(a, days_read(x, scratch, wanted, &records));
 	else if (!months_read(x->bus, scratch, wanted->filter, &records, &err))
-		wanted->failure = failure_of(a, &err);
+		wanted->failure = failure_of(&err);
 	if (wanted->failure || records.n == 0)
 		return;
 	qsort(records.at, records.n, sizeof(void *), record_compare);

@@ -197,8 +197,9 @@ void site_api(struct txn *t)
 	if (e && people_may_open(&t->caller, e))
 		web_reply_json(t->arena, &t->response, 200, api_details(t, e));
 	else
-		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
+		fault_reply(t, 404, "there is no API%s%s",
+			fault_detail(t, " \"%.100s\"", t->params[0]),
 			t->caller.user
-				? " that you may see: it may be deleted, blocked, restricted to some groups, or not offered to customers"
-				: " that is visible without signing in: sign in");
+				? " here that you may see: it may be deleted, blocked, restricted to some groups, or not offered to customers"
+				: " here that is visible without signing in: sign in");
 }

@@ -138,19 +138,25 @@ static struct json *response_headers(struct arena *a, const struct vec *lines)
 	return list;
 }
 
+/* Explains why there is no response. The client's own message has the Service's address. */
+static const char *failure_text(const struct txn_fetch *f)
+{
+	if (f->is_too_large)
+		return "the API has responded, but with more than the 256 kB that this page can show: use the curl command, which has no limit";
+	if (f->is_timeout)
+		return "no response within 5 seconds: the backend may be slow or down; try the curl command, which has no limit";
+	if (f->is_over_limit)
+		return f->body;
+	return "the connection to the API's gateway has failed: try again later, or use the curl command";
+}
+
 static void reply(struct txn *t, const struct txn_fetch *f)
 {
 	struct json *response;
 
-	if (f->is_too_large) {
-		fault_reply(t, 502,
-			"the API has responded, but with more than the 256 kB that this page can show: use the curl command, which has no limit");
-		return;
-	}
 	if (f->status == 0) {
-		fault_reply(t, 502,
-			"no response within 5 seconds: the backend may be slow or down; try the curl command, which has no limit (%s)",
-			f->body);
+		t->cause = f->body;
+		fault_reply(t, 502, "%s", failure_text(f));
 		return;
 	}
 	response = json_format(t->arena, "{'status':%d,'ms':%d,'headers':%j,'body':%s}", f->status,
@@ -170,7 +176,8 @@ static const struct entry *find_called_api(struct txn *t)
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
 
 	if (!e || !people_may_open(&t->caller, e))
-		fault_reply(t, 404, "there is no API \"%.100s\"", t->params[0]);
+		fault_reply(t, 404, "there is no API%s: it may have been deleted",
+			fault_detail(t, " \"%.100s\"", t->params[0]));
 	else if (!e->api.name)
 		fault_reply(t, 409, "no gateway serves %s %s yet", e->title, e->version);
 	else if (caller_require_role(t, ROLE_CUSTOMER, e->gateway))

@@ -317,8 +317,8 @@ static bool revoke_key(struct txn *t, struct application *app, const char *id)
 		api_key_queue_event(t, app, k->type, id, "apikey.revoked");
 		return true;
 	}
-	fault_reply(t, 404, "application \"%s\" has no key \"%.100s\": it may be revoked already",
-		app->name, id);
+	fault_reply(t, 404, "application \"%s\" has no such key%s: it may be revoked already",
+		app->name, fault_detail(t, " (\"%.100s\")", id));
 	return false;
 }
 
@@ -340,7 +340,8 @@ void site_leaked_key_revoke(struct txn *t)
 
 	if (!claims)
 		fault_reply(t, 400,
-			"apikey is not an API key of this portal: send the whole key, not its id, a token or a client secret");
+			"the text%s is not an API key of this portal: send the whole key, not its id, a token or a client secret",
+			fault_detail(t, " in apikey"));
 	else if (long_key_revoke_presented(t, claims))
 		/* The response reveals only what the key itself contains. */
 		web_reply_json(t->arena, &t->response, 200,

@@ -87,9 +87,10 @@ static const char *check_audience(const struct json *v)
 		return "set visibility to public, signedIn or roles";
 	json_foreach (role, roles)
 		if (!name_is_title(json_str(role)))
-			return "each role must be a group name of 1 to 200 bytes";
-	return json_is_array(roles) && json_len(roles) > 0 ? NULL
-							   : "name at least one group in roles";
+			return "the name of a group is empty or too long";
+	return json_is_array(roles) && json_len(roles) > 0
+		       ? NULL
+		       : "the list of groups is empty: name at least one";
 }
 
 static const char *check_sunset(struct txn *t, const char *text)
@@ -101,7 +102,7 @@ static const char *check_sunset(struct txn *t, const char *text)
 	/* Formatting the date again rules out every form other than YYYY-MM-DD. */
 	if (!clock_parse(text, &day_s) || !str_eq(text, clock_date(t->arena, day_s)))
 		return "use a date such as \"2030-06-30\", or \"\" for none";
-	return day_s > t->now_s ? NULL : "use a day after today";
+	return day_s > t->now_s ? NULL : "the end date must be after today";
 }
 
 static const char *check_successor(struct txn *t, const struct entry *e, const char *id)
@@ -111,7 +112,7 @@ static const char *check_successor(struct txn *t, const struct entry *e, const c
 	if (str_eq(id, "") || (next && next != e && !entry_is_deprecated(next) &&
 				      people_may_see(&t->caller, next)))
 		return NULL;
-	return "use the id of another API that is not deprecated, or \"\" for none";
+	return "the successor must be another API that is not deprecated";
 }
 
 static const char *check_setting(struct txn *t, const struct entry *e, const struct json *v)
@@ -151,7 +152,8 @@ void site_settings_change(struct txn *t)
 			continue;
 		remedy = check_setting(t, e, v);
 		if (remedy) {
-			fault_reply(t, 400, "%.50s is %.200s: %s", json_key(v), json_text(a, v),
+			fault_reply(t, 400, "%s%s",
+				fault_detail(t, "%.50s is %.200s: ", json_key(v), json_text(a, v)),
 				remedy);
 			return;
 		}

@@ -11,6 +11,7 @@
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
@@ -77,7 +78,7 @@ bool plan_claim(struct txn *t, const struct application *app, const struct entry
 	if (c.holder) {
 		fault_reply(t, 409,
 			"the plan %s allows one subscription for each owner, and application \"%s\" has it: use that application, or choose another plan",
-			c.plan, c.holder);
+			plans_title(api, c.plan), c.holder);
 		return false;
 	}
 	if (!txn_get(t, claim_ref(&c), &live))
@@ -88,7 +89,8 @@ bool plan_claim(struct txn *t, const struct application *app, const struct entry
 		t->now_s < since_s + hold_s) {
 		fault_reply(t, 409,
 			"the plan %s allows one subscription for each owner, and another application had it in this period: wait until %s, or choose another plan",
-			c.plan, clock_rfc3339(t->arena, (since_s + hold_s) * MS_PER_S));
+			plans_title(api, c.plan),
+			clock_rfc3339(t->arena, (since_s + hold_s) * MS_PER_S));
 		return false;
 	}
 	claim_write(&c, live);

@@ -55,7 +55,8 @@ static bool load(struct txn *t, const char *id, bool allows_any_owner, struct ap
 	if (object && (allows_any_owner || t->caller.role == ROLE_ADMIN ||
 			      owner_includes(ret->owner, &t->caller)))
 		return true;
-	fault_reply(t, 404, "there is no application \"%.200s\"", id);
+	fault_reply(t, 404, "there is no application%s: it may have been deleted or transferred",
+		fault_detail(t, " \"%.200s\"", id));
 	return false;
 }
 
@@ -145,11 +146,7 @@ bool key_name_is_valid(struct txn *t)
 {
 	const struct json *v = json_get(t->json, "name");
 
-	if (!v || json_is_null(v) || name_is_title(json_str(v)))
-		return true;
-	fault_reply(t, 400, "name is %.50s: use 1 to 200 bytes without control characters",
-		json_text(t->arena, v));
-	return false;
+	return !v || json_is_null(v) || fault_require_name(t, "the key's name", json_str(v));
 }
 
 struct key_label key_label_make(const struct txn *t, const char *text)
@@ -281,11 +278,8 @@ static bool owner_is_allowed(struct txn *t, const char *owner)
 {
 	const char *group = owner_group(owner);
 
-	if (!name_is_title(group ? group : owner)) {
-		fault_reply(t, 400,
-			"owner: expected a user or group:NAME, with a name of 1 to 200 bytes without control characters");
+	if (!fault_require_name(t, "the owner's name", group ? group : owner))
 		return false;
-	}
 	if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
 		return true;
 	if (t->caller.role <= ROLE_CUSTOMER)
@@ -293,8 +287,8 @@ static bool owner_is_allowed(struct txn *t, const char *owner)
 			"a customer's application cannot belong to a group: leave owner out");
 	else if (group)
 		fault_reply(t, 403,
-			"you are not a member of group \"%s\": choose one that /auth/me lists, or sign in again",
-			group);
+			"you are not a member of group \"%s\": choose one of your groups%s, or sign in again",
+			group, fault_detail(t, " from /auth/me"));
 	else
 		fault_reply(t, 403, "only administrators can give an application to another user");
 	return false;
@@ -334,8 +328,8 @@ static bool name_is_free(struct txn *t, const struct application *app, const cha
 
 	if (!existing_id || str_eq(existing_id, app->id))
 		return true;
-	fault_reply(
-		t, 409, "%s already has an application \"%s\": %s", app->owner, app->name, remedy);
+	fault_reply(t, 409, "%s already has an application \"%s\": %s",
+		owner_text(t->arena, app->owner), app->name, remedy);
 	return false;
 }
 
@@ -363,7 +357,7 @@ static bool subscriptions_may_move(struct txn *t, const struct application *app)
 			owner_is_blocked(t, app->owner, e)) {
 			fault_reply(t, 403,
 				"a publisher of %s %s has blocked %s: remove that subscription before you change the owner",
-				e->title, e->version, app->owner);
+				e->title, e->version, owner_text(t->arena, app->owner));
 			return false;
 		}
 	}
@@ -398,9 +392,10 @@ static void recipients_transfer(struct txn *t, struct application *app, const ch
 
 bool application_transfer(struct txn *t, struct application *app, const char *owner)
 {
-	const char *remedy = arena_printf(t->arena,
-		"rename this one first, in its settings or by sending {\"name\": \"NEW\"} to PUT /api/am/store/v1/applications/%s",
-		app->id);
+	const char *remedy = arena_printf(t->arena, "rename this one first, in its settings%s",
+		fault_detail(t,
+			" or by sending {\"name\": \"NEW\"} to PUT /api/am/store/v1/applications/%s",
+			app->id));
 
 	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
 		fault_reply(t, 403,
@@ -413,6 +408,13 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 		return false;
 	if (!owner_is_allowed(t, owner))
 		return false;
+	/* The keys would stop working, and only an administrator could undo the transfer. */
+	if (t->caller.role != ROLE_ADMIN && suspension_of(t, owner)) {
+		fault_reply(t, 403,
+			"the account of %s is suspended: ask a publisher to resume it first",
+			owner_text(t->arena, owner));
+		return false;
+	}
 	recipients_transfer(t, app, owner);
 	app->former_owner = app->owner;
 	app->owner_changed_s = t->now_s;
@@ -536,11 +538,8 @@ static bool read_name(struct txn *t, const struct json *from, struct application
 		return true;
 	if (name)
 		app->name = name;
-	if (!name_is_title(app->name)) {
-		fault_reply(t, 400, "name: expected 1 to 200 bytes without control characters");
-		return false;
-	}
-	return name_is_free(t, app, "use that one, or another name");
+	return fault_require_name(t, "the name", app->name) &&
+	       name_is_free(t, app, "use that one, or another name");
 }
 
 static bool read_contact(struct txn *t, const struct json *from, struct application *app)

@@ -31,8 +31,11 @@ bool selection_read(
 
 		if (!access_has_resource(t, app, type, resource)) {
 			fault_reply(t, 400,
-				"apiIds: application \"%s\" has no active subscription to %.100s: use an apiId from its subscriptions",
-				app->name, json_text(t->arena, id));
+				"application \"%s\" has no active subscription to this API%s",
+				app->name,
+				fault_detail(t,
+					", %.100s in apiIds: use an apiId from its subscriptions",
+					json_text(t->arena, id)));
 			return false;
 		}
 		vec_add(t->arena, ret, resource);

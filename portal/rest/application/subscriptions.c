@@ -181,7 +181,8 @@ bool subscription_load(struct txn *t, const char *id, bool is_publisher, struct 
 				*ret = s;
 				return true;
 			}
-	fault_reply(t, 404, "there is no subscription \"%.100s\": it may have been removed", id);
+	fault_reply(t, 404, "there is no subscription%s: it may have been removed",
+		fault_detail(t, " \"%.100s\"", id));
 	return false;
 }
 
@@ -306,8 +307,10 @@ static const struct json *plan_choose(struct txn *t, const struct entry *e, cons
 		all = all ? arena_printf(t->arena, "%s, %s", all, json_get_str(plan, "name"))
 			  : json_get_str(plan, "name");
 	if (all)
-		fault_reply(t, 400, "%s %s has no tier \"%.100s\": use one of %s", e->title,
-			e->version, name, all);
+		fault_reply(t, 400,
+			"%s %s does not offer this plan%s: choose one of its present plans%s",
+			e->title, e->version, fault_detail(t, " (\"%.100s\")", name),
+			fault_detail(t, " (%s)", all));
 	else
 		fault_reply(t, 409,
 			"%s %s has no plan that its gateway enforces: ask the publisher to check spec.portal.plans",
@@ -335,8 +338,9 @@ void rest_subscribe(struct txn *t)
 	}
 	if (s) {
 		fault_reply(t, 409,
-			"application \"%s\" is already subscribed with tier %s: change it with PUT /api/am/store/v1/subscriptions/%s",
-			app.name, s->policy, s->id);
+			"application \"%s\" is already subscribed with the plan %s: change that subscription%s",
+			app.name, plans_title(e, s->policy),
+			fault_detail(t, " with PUT /api/am/store/v1/subscriptions/%s", s->id));
 		return;
 	}
 	if (!accepts_subscriptions(t, e))

@@ -20,7 +20,7 @@ export async function decide(method, path, body, etag, again) {
 // The portal's messages begin in lower case, some of them with a name that has to stay so.
 const sentenceOf = ({ message }) =>
 	message.replace(
-		/^(there|the|no|an?|usage|application|too) /,
+		/^(there|the|no|an?|usage|application|too|your?|team) /,
 		(word) => word[0].toUpperCase() + word.slice(1),
 	);
 

@@ -177,7 +177,7 @@ def late_resume_ends_no_new_suspension(person: Person) -> None:
     )
     ask("sam", "POST", f"{SITE}/customers/suspend", {"owner": "cat", "reason": "Fraud"})
     person.click("Resume", "button")
-    is_refused(person, "sam has suspended this owner again")
+    is_refused(person, "sam has suspended this owner, and the reason remains")
     person.see("Fraud", row("cat"))
     person.click("Resume", "button")
     person.see("Active", row("cat"))

@@ -63,7 +63,7 @@ test_3_a_bus_that_hangs_delays_no_other_request() {
 		curl -sf --max-time 4 -o /dev/null "$portal/oauth2/jwks"
 	done
 	wait $!
-	grep 'usage cannot be read now' "$TMP/hanging"
+	grep 'usage cannot be read now: try again' "$TMP/hanging"
 	kill -CONT "$bus_pid"
 	eventually has_calls one 153
 }

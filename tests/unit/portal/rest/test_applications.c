@@ -59,7 +59,7 @@ static void fields_are_checked(void **state)
 		int status;
 		const char *words;
 	} cases[] = {
-		{ "{}", 400, "name: expected" },
+		{ "{}", 400, "the name is missing" },
 		{ "{'name':'a','throttlingPolicy':'Gold'}", 400, "use one of Unlimited, 50PerMin" },
 		{ "{'name':'a','tokenType':'SAML'}", 400, "use JWT or OAUTH" },
 		{ "{'name':'a','attributes':{'x':1}}", 400, "attributes.x: is a number" },
@@ -214,7 +214,7 @@ static void subscription_needs_a_published_api_and_its_tier(void **state)
 	assert_non_null(strstr(refused.description, "use another version"));
 	refused = subscribe(s, app, api, "Silver");
 	assert_int_equal(refused.status, 400);
-	assert_non_null(strstr(refused.description, "use one of Unlimited, Gold"));
+	assert_non_null(strstr(refused.description, "present plans (Unlimited, Gold"));
 	assert_int_equal(subscribe(s, app, api, "Gold").status, 201);
 	assert_int_equal(subscribe(s, app, api, "Gold").status, 200);
 	assert_int_equal(subscribe(s, app, api, "Unlimited").status, 409);

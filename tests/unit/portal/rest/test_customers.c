@@ -19,7 +19,7 @@ static void customer_subscribes_only_through_offered_plans(void **state)
 	assert_int_equal(subscribe(s, application, "admin-Payroll-v1", "").status, 404);
 	assert_int_equal(subscribe(s, application, staff, "free").status, 404);
 	assert_string_equal(subscribe(s, application, shop, "Unlimited").description,
-		"Shop v1 has no tier \"Unlimited\": use one of free");
+		"Shop v1 does not offer this plan (\"Unlimited\"): choose one of its present plans (free)");
 	subscribed = subscribe(s, application, shop, "");
 	assert_string_equal(text_of(subscribed.json, "throttlingPolicy"), "free");
 	assert_int_equal(change(s, subscribed, "{'throttlingPolicy':'Unlimited'}").status, 400);

@@ -87,7 +87,7 @@ static void only_offered_plans_can_be_chosen(void **state)
 	assert_string_equal(plan_of_next_key(s, subscribe(s, api, "").json), "starter");
 	assert_string_equal(plan_of_next_key(s, subscribe(s, api, "pro").json), "pro");
 	assert_string_equal(subscribe(s, api, "Unlimited").description,
-		"Shop v1 has no tier \"Unlimited\": use one of starter, pro, business");
+		"Shop v1 does not offer this plan (\"Unlimited\"): choose one of its present plans (starter, pro, business)");
 	assert_int_equal(subscribe(s, api, "gone").status, 400);
 	api_put(s, "'policies':['gone'],'plans':[{'name':'gone','unavailable':true}]");
 	assert_int_equal(subscribe(s, api, "").status, 409);

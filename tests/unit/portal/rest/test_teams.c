@@ -274,6 +274,21 @@ static void a_transfer_replaces_the_former_owners_address(void **state)
 	}
 }
 
+static void a_member_cannot_give_an_application_to_a_suspended_team(void **state)
+{
+	struct scene *s = *state;
+
+	as_member(s, "ann", "shop");
+	create(s, "{'name':'till','owner':'group:shop'}");
+	const char *id = create(s, "{'name':'own'}");
+
+	as("pat", ROLE_PUBLISHER);
+	ask(s, "POST", "/api/portal/v1/customers/suspend", "{'owner':'group:shop','reason':'-'}");
+	as_member(s, "ann", "shop");
+	assert_string_equal(transfer(s, id, "group:shop").description,
+		"the account of team shop is suspended: ask a publisher to resume it first");
+}
+
 static void a_transfer_with_a_taken_name_names_a_remedy_that_works(void **state)
 {
 	struct scene *s = *state;
@@ -319,6 +334,7 @@ int main(void)
 		SCENE_TEST(a_shared_key_has_only_the_scopes_of_its_group),
 		SCENE_TEST(publishers_see_the_contact_address),
 		SCENE_TEST(a_transfer_replaces_the_former_owners_address),
+		SCENE_TEST(a_member_cannot_give_an_application_to_a_suspended_team),
 		SCENE_TEST(a_transfer_with_a_taken_name_names_a_remedy_that_works),
 		SCENE_TEST(a_search_of_owners_begins_with_the_exact_name),
 	};

@@ -290,6 +290,10 @@ static void gateway(void *self, struct arena *a, struct txn_fetch *f)
 	f->body = "<b>made</b>";
 	f->body_n = strlen(f->body);
 	f->took_ms = 7;
+	if (str_ends(f->url, "/down")) {
+		f->status = 0;
+		f->body = f->url;
+	}
 	fetched = *f;
 }
 
@@ -325,6 +329,15 @@ static void call_goes_to_the_gateway_and_comes_back_as_data(void **state)
 	assert_int_equal(json_get_int(reply, "ms", 0), 7);
 	assert_string_equal(json_get_str(reply, "body"), "<b>made</b>");
 	assert_string_equal(json_str(json_at(json_first(json_get(reply, "headers")), 1)), "test");
+}
+
+static void failed_call_does_not_name_the_service(void **state)
+{
+	const struct txn t = call(*state, "shop", "store", "{'method':'GET','path':'/down'}");
+
+	assert_int_equal(t.response.status, 502);
+	assert_null(strstr(t.response.body, ".svc"));
+	assert_non_null(strstr(t.cause, "store.shop.svc"));
 }
 
 static void body_in_base64_keeps_every_byte(void **state)
@@ -394,6 +407,7 @@ int main(void)
 		a_test(markdown_keeps_variants_apart),
 		a_test(catalogue_is_there_as_text),
 		a_test(markdown_has_parameters_and_bodies_of_a_packed_document),
+		a_test(failed_call_does_not_name_the_service),
 		a_test(body_in_base64_keeps_every_byte),
 		a_test(call_goes_to_the_gateway_and_comes_back_as_data),
 		a_test(gateway_without_tls_is_called_at_its_port),
