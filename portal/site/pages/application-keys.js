@@ -167,7 +167,7 @@ export function openKeyDialog(application, again) {
 			),
 			note,
 		],
-		async () => {
+		async (signal) => {
 			const request = {
 				kind: kind.read(),
 				days: Number(days.value),
@@ -183,6 +183,7 @@ export function openKeyDialog(application, again) {
 				get(portal('/token-service')),
 				example && loadContext(example.id).catch(() => null),
 			]);
+			signal.throwIfAborted();
 			const key = await createKey(application.id, {
 				...request,
 				apiIds: covered.length < keyed.length ? covered.map(({ id }) => id) : undefined,

@@ -1,7 +1,7 @@
 // The dialog in which a key is created, and is then shown once with a command that uses it.
 import { form } from './action.js';
 import { abbreviate, codeCard } from './code.js';
-import { choiceCard, copyButton, dialog, el, facts, show, soft } from './dom.js';
+import { choiceCard, copyButton, dialog, el, facts, soft } from './dom.js';
 import { firstCall, keyPlace, tokenCommand } from './reference/commands.js';
 import { withheldView } from './scopes.js';
 import { operationName } from './words.js';
@@ -107,38 +107,74 @@ export function newKeyView(key, subscriptions, tokenService, context, preferred)
 	};
 }
 
-// Shows a form. act() returns {content, buttons, hasNewKey}, which replaces the form.
+let creations = 0; // of keys, in progress
+
+// A new key exists only in this page's memory, so the browser asks before it leaves the page.
+addEventListener('beforeunload', (event) => {
+	if (creations > 0 || document.querySelector('dialog[closedby=none]')) event.preventDefault();
+});
+
 // Only a button closes a dialog with a new key, because the key would be lost.
-export function keyDialog(verb, heading, fields, act) {
-	const close = (text, style) =>
-		el('button', { type: 'button', class: style, onclick: () => element.close() }, text);
-	const body = el('div', {});
-	function showResult({ content, buttons, hasNewKey }) {
-		if (hasNewKey) {
-			element.setAttribute('closedby', 'none');
-			element.oncancel = (event) => event.preventDefault(); // for browsers without closedby
-		}
-		show(
-			body,
+function resultDialog(name, { content, buttons, hasNewKey }) {
+	const done = el(
+		'button',
+		{ type: 'button', class: 'main', onclick: () => element.close() },
+		'Done',
+	);
+	const body = el(
+		'div',
+		{ class: 'confirmation', tabindex: -1 },
+		content,
+		el('div', { class: 'buttons' }, buttons, done),
+	);
+	const element = dialog(
+		name,
+		{
+			class: 'key',
+			closedby: hasNewKey && 'none',
+			oncancel: (event) => hasNewKey && event.preventDefault(), // for browsers without closedby
+			onmousedown: null,
+		},
+		body,
+	);
+	body.focus();
+}
+
+// Runs act(), which returns {content, buttons, hasNewKey}, and shows that in a new dialog.
+// The result replaces the dialog `previous`, if there is one. A new key is shown even if that has been closed in the meantime.
+export async function showKeyResult(name, act, previous) {
+	creations++;
+	const result = await act().finally(() => creations--);
+	if (previous && !previous.open) {
+		if (!result.hasNewKey) return;
+		result.content.push(
 			el(
-				'div',
-				{ class: 'confirmation', tabindex: -1 },
-				content,
-				el('div', { class: 'buttons' }, buttons, close('Done', 'main')),
+				'p',
+				{ class: 'panel warn' },
+				'This key was already being created when you closed the dialog. If you do not need it, revoke it under Keys.',
 			),
 		);
-		body.firstChild.focus();
 	}
-	show(
-		body,
+	previous?.close();
+	previous?.remove();
+	resultDialog(name, result);
+}
+
+// Shows a form, with further buttons if there are any. act(signal) is as for showKeyResult, and must create no key once the signal reports that the form was closed.
+export function keyDialog(verb, heading, fields, act, buttons) {
+	const closing = new AbortController();
+	const cancel = el('button', { type: 'button', onclick: () => element.close() }, 'Cancel');
+	const element = dialog(
+		verb,
+		{ class: 'key', onmousedown: null },
 		form(
 			[el('h2', {}, heading), fields],
 			verb,
-			async () => showResult(await act(showResult)),
+			() => showKeyResult(verb, () => act(closing.signal), element),
 			'confirmation',
-			close('Cancel'),
+			[cancel, buttons],
 		),
 	);
-	const element = dialog(verb, { class: 'key', onmousedown: null }, body);
+	element.addEventListener('close', () => closing.abort());
 	return element;
 }

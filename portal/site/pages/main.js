@@ -119,7 +119,8 @@ async function open() {
 	const match = location.pathname.match(pattern);
 	for (const link of document.querySelectorAll('body > header nav a'))
 		link.setAttribute('aria-current', link.firstChild.textContent === section && 'page');
-	for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close();
+	// A dialog with a new key outlasts Back and Forward, because the key cannot be shown again.
+	for (const dialog of document.querySelectorAll('dialog:not([closedby=none])')) dialog.close();
 	showPerson();
 	if (current.prefix === match[0]) setTitle(current.view());
 	else await load(page, match);
@@ -134,6 +135,7 @@ document.addEventListener('click', (event) => {
 		return;
 	event.preventDefault();
 	if (!link.matches('.skip')) {
+		link.closest('dialog')?.close();
 		history.pushState(null, '', link.href);
 		scrollTo(0, 0);
 		open();

@@ -1,7 +1,8 @@
 // An API's tools for AI agents, and the configuration of the usual MCP clients.
 import { button } from '../action.js';
 import { codeBlock } from '../code.js';
-import { copyButton, el, facts, lazyDetails, show, soft, table, tabs } from '../dom.js';
+import { copyButton, el, facts, lazyDetails, soft, table, tabs } from '../dom.js';
+import { showKeyResult } from '../key-dialog.js';
 import { issueApiKey, issueToken, takesTokens } from '../key.js';
 import { counted, day, DAY_S, now, operationKey, operationName } from '../words.js';
 
@@ -89,7 +90,6 @@ function clients(api, { url, headers }) {
 
 function configurationView(api, tools, credentials) {
 	const server = serverOf(api, tools);
-	const place = el('div', {}, clients(api, server), server.hint && soft(server.hint));
 	const { noun, days } = LASTING[server.kind] ?? {};
 	async function fill() {
 		const { application } = credentials;
@@ -103,22 +103,32 @@ function configurationView(api, tools, credentials) {
 			server.kind === 'token'
 				? await issueToken(application.id, api, days * DAY_S)
 				: await issueApiKey(application.id, days * DAY_S, [api.id]);
-		show(
-			place,
-			clients(api, serverOf(api, tools, secret)),
-			el(
-				'p',
-				{},
-				el('strong', {}, `Copy it now: the ${noun} is not shown again.`),
-				` It expires on ${day(now() + days * DAY_S)}. To end it earlier, revoke ${server.kind === 'token' ? 'all production secrets' : 'it'} on the page of the application.`,
-			),
-		);
+		return {
+			hasNewKey: true,
+			content: [
+				el('h2', {}, `Your configuration with the new ${noun}`),
+				el(
+					'p',
+					{},
+					el('strong', {}, `Copy it now: the ${noun} is not shown again.`),
+					` It expires on ${day(now() + days * DAY_S)}. To end it earlier, revoke ${server.kind === 'token' ? 'all production secrets' : 'it'} on the page of the application.`,
+				),
+				clients(api, serverOf(api, tools, secret)),
+			],
+		};
 	}
 	return [
 		facts(['MCP endpoint', el('code', {}, server.url)]),
-		place,
+		clients(api, server),
+		server.hint && soft(server.hint),
 		server.kind &&
-			el('div', { class: 'actions' }, button(`Fill in a new ${noun} for ${days} days`, fill)),
+			el(
+				'div',
+				{ class: 'actions' },
+				button(`Fill in a new ${noun} for ${days} days`, () =>
+					showKeyResult('Configuration', fill),
+				),
+			),
 		api.selfSigned &&
 			soft(
 				'The certificate is self-signed. Most clients connect only after you have trusted it.',

@@ -1,7 +1,7 @@
 // “Get a key” leads from nothing to a key: application, subscription, credential. Each step is taken only if it is missing.
 import { button, registrationLink } from '../action.js';
 import { el, select, show, soft } from '../dom.js';
-import { commandView, keyDialog, kindField, newKeyView } from '../key-dialog.js';
+import { commandView, keyDialog, kindField, newKeyView, showKeyResult } from '../key-dialog.js';
 import { createKey, hasKey, keysOf, keyTitle } from '../key.js';
 import { hasPlans, planNamed, planSelect, reasonField } from '../plans.js';
 import { withheldView } from '../scopes.js';
@@ -61,8 +61,9 @@ async function formerSubscriptions(api) {
 
 // ---- the dialog ----
 
-// Returns {view, application(), request()}. application() creates the application if a new one is chosen, and returns its id.
-function subscriptionFields(api, who, own, subscriptions, former) {
+// Returns {view, switchButton, application(), request()}. application() creates the application if a new one is chosen, and returns its id.
+// switchButton calls use(id) for another application that is already subscribed.
+function subscriptionFields(api, who, own, subscriptions, former, use) {
 	const suggested = chosenSubscription(api.id, subscriptions) ?? former.suggested;
 	const subscribed = new Set(subscriptions.map((subscription) => subscription.applicationId));
 	const name = el('input', {
@@ -84,6 +85,7 @@ function subscriptionFields(api, who, own, subscriptions, former) {
 		: own.filter(({ applicationId }) => subscribed.has(applicationId)).map(optionOf);
 	const choice = select({ onchange: suggestPlan }, options, suggested?.applicationId);
 	const choosing = el('label', { hidden: !own.length }, 'Application', choice);
+	const switchButton = button('Use this application', () => use(choice.value));
 	function suggestPlan() {
 		const name = former.all.find(
 			({ applicationId }) => applicationId === choice.value,
@@ -92,6 +94,8 @@ function subscriptionFields(api, who, own, subscriptions, former) {
 	}
 	function showFields() {
 		for (const label of naming) label.hidden = label.lastChild.disabled = choice.value !== '';
+		switchButton[0].hidden =
+			!subscribed.has(choice.value) || choice.value === suggested.applicationId;
 		planning.hidden = api.plans.length < 2 || subscribed.has(choice.value);
 		reason.view.hidden =
 			!planNamed(api.plans, plan.value)?.approval || subscribed.has(choice.value);
@@ -114,6 +118,7 @@ function subscriptionFields(api, who, own, subscriptions, former) {
 	showFields();
 	return {
 		application,
+		switchButton,
 		request: () => ({ throttlingPolicy: plan.value, reason: reason.read() }),
 		view: el(
 			'div',
@@ -148,11 +153,14 @@ function existingKeyView(context, operation, application, kind, createAnother) {
 	const key = { clientId: keys[0].consumerKey };
 	const call = firstCall(context, key, operation);
 	const isFull = isSecret && keys.length >= MAX_SECRETS;
+	const another = button(`Create another ${noun}`, () =>
+		showKeyResult('Get a key', createAnother, another[0].closest('dialog')),
+	);
 	const remedy = isFull
 		? ['replace a secret of ', applicationLink(application, '/keys')]
 		: 'create another';
 	return {
-		buttons: !isFull && button(`Create another ${noun}`, createAnother),
+		buttons: !isFull && another,
 		content: [
 			el('h2', {}, `${application.name} is ready`),
 			el(
@@ -189,7 +197,12 @@ async function openDialog(context, { operation, wanted }, again) {
 		subscriptionsTo(api.id),
 		formerSubscriptions(api),
 	]);
-	const fields = subscriptionFields(api, who, own, subscriptions, former);
+	const fields = subscriptionFields(api, who, own, subscriptions, former, async (id) => {
+		localStorage.setItem(choiceName(api.id), id);
+		credentials.areInSamples = false; // the samples would otherwise get a key at once
+		await again();
+		element.close();
+	});
 	const needed =
 		wanted ??
 		(operation &&
@@ -228,14 +241,16 @@ async function openDialog(context, { operation, wanted }, again) {
 				),
 		};
 	}
-	keyDialog(
+	const element = keyDialog(
 		'Get a key',
 		`Get a key for ${apiText(api)}`,
 		[fields.view, kind.view],
-		async (showResult) => {
+		async (signal) => {
 			const id = await fields.application();
+			signal.throwIfAborted();
 			const status = await subscribe(api, id, fields.request());
 			const application = await readApplication(id); // a key from an earlier subscription covers the new one
+			signal.throwIfAborted();
 			if (status === 'UNBLOCKED' && !hasKey(application, api, kind.read()))
 				return create(application);
 			await again();
@@ -250,10 +265,11 @@ async function openDialog(context, { operation, wanted }, again) {
 						obstacle(status),
 					],
 				};
-			return existingKeyView(context, operation, application, kind.read(), async () =>
-				showResult(await create(application)),
+			return existingKeyView(context, operation, application, kind.read(), () =>
+				create(application),
 			);
 		},
+		fields.switchButton,
 	);
 }
 
