@@ -342,15 +342,17 @@ static void suspension_set(struct txn *t, const char *reason)
 	if (!owner || !precondition_check(t, state_of_suspension(t, owner, json_get(live, "data"))))
 		return;
 	t->response.status = 204;
-	if (reason) {
-		if (str_eq(reason, json_get_str(json_get(live, "data"), "reason")))
-			return; /* already suspended for this reason */
-		txn_put_config_map(t, live, suspension_object(t, owner), data);
-	} else {
-		if (!live)
-			return; /* not suspended */
+	if (reason && live && !str_eq(reason, json_get_str(json_get(live, "data"), "reason")))
+		web_reply_json(t->arena, &t->response, 200,
+			json_format(t->arena, "{'description':%s,'suspension':%j}",
+				"the owner was already suspended, and the first reason remains: to change it, resume the owner first",
+				json_get(live, "data")));
+	if ((reason != NULL) == (live != NULL))
+		return; /* the owner is already in the requested state */
+	if (reason)
+		txn_put_config_map(t, NULL, suspension_object(t, owner), data);
+	else
 		txn_delete(t, live);
-	}
 	txn_event(t, reason ? "owner.suspended" : "owner.resumed", owner, data);
 	vec_add(t->arena, &t->notices,
 		json_format(t->arena, "{'kind':%s,'owner':%s,'reason':%s}", NOTICE_SUSPENSION,

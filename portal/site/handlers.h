@@ -45,6 +45,7 @@ void site_resume(struct txn *t);
 /* publisher.c */
 void site_settings(struct txn *t);
 void site_settings_change(struct txn *t);
+void site_deprecate(struct txn *t);
 void site_managed(struct txn *t);
 void site_requests(struct txn *t);
 

@@ -131,12 +131,14 @@ static const char *check_setting(struct txn *t, const struct entry *e, const str
 	return "the settings are audience, approval, sunset and successor";
 }
 
-/* Stores the settings that the request changes as overrides. */
-void site_settings_change(struct txn *t)
+/* Stores the settings that the request changes as overrides. A deprecation is part of the same
+ * write, so that neither is stored without the other. */
+static void settings_change(struct txn *t, bool deprecates)
 {
 	struct arena *a = t->arena;
 	const struct entry *e = api_managed(t, t->params[0]);
 	struct json *settings;
+	enum lifecycle next;
 	struct record r;
 
 	if (!e || !record_open(t, e, &r))
@@ -144,6 +146,12 @@ void site_settings_change(struct txn *t)
 	settings = entry_settings(a, e);
 	if (!precondition_check(t, state_of_api(t, e, settings)))
 		return;
+	if (deprecates && !lifecycle_next(e->state, "Deprecate", &next)) {
+		fault_reply(t, 409,
+			"%s %s is %s: only a published or blocked API can be deprecated", e->title,
+			e->version, str_lower(a, lifecycle_name(e->state)));
+		return;
+	}
 	json_foreach (v, t->json) {
 		const char *remedy;
 
@@ -160,11 +168,26 @@ void site_settings_change(struct txn *t)
 		json_set(a, settings, json_key(v), json_dup(a, v));
 		record_override(t, &r, json_key(v), v);
 	}
+	if (deprecates)
+		record_set_state(t, &r, STATE_DEPRECATED);
 	record_write(t, &r);
 	txn_event(t, "api.settings", e->id,
 		json_format(a, "{'id':%s,'name':%s,'version':%s,'settings':%j,'user':%s}", e->id,
 			e->title, e->version, settings, t->caller.user));
-	settings_reply(t, e, settings);
+	if (deprecates)
+		t->response.status = 204;
+	else
+		settings_reply(t, e, settings);
+}
+
+void site_settings_change(struct txn *t)
+{
+	settings_change(t, false);
+}
+
+void site_deprecate(struct txn *t)
+{
+	settings_change(t, true);
 }
 
 /* ---- pending subscriptions ---- */

@@ -3,7 +3,7 @@ import { button, confirmation, decide, failure } from './action.js';
 import { el, select, show, soft, table } from './dom.js';
 import { reasonField } from './plans.js';
 import { requirePublisher } from './publisher.js';
-import { ask, get, isGlobalPublisher, portal } from './server.js';
+import { get, isGlobalPublisher, portal } from './server.js';
 import { applicationLink, ownerCell } from './subscribers.js';
 import { groupOf, ownerText } from './team.js';
 import { apiText, day, reasonView, SUBSCRIPTION_STATES } from './words.js';
@@ -122,10 +122,13 @@ function suspensionButton({ owner, suspension, etag, teamApplications }, who, ag
 					reason.view,
 				],
 				() =>
-					ask('POST', portal('/customers/suspend'), {
-						owner,
-						reason: reason.read(),
-					}).then(again),
+					decide(
+						'POST',
+						portal('/customers/suspend'),
+						{ owner, reason: reason.read() },
+						etag,
+						again,
+					).then(again),
 				'danger',
 			);
 		},

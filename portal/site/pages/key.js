@@ -1,5 +1,5 @@
 // An application's credentials: their names, how they are created, and the short-lived ones of “Try it”.
-import { ask, portal, store } from './server.js';
+import { ask, get, portal, store } from './server.js';
 import { DAY_S, now } from './words.js';
 
 const CONSOLE_S = 600;
@@ -116,6 +116,15 @@ export class Credentials extends EventTarget {
 	// Makes the next get issue a new credential.
 	forget(kind) {
 		delete this.#kept[kind];
+	}
+
+	// Forgets the credentials that may have been revoked since they were issued. Tokens are not listed anywhere, but a new one costs nothing.
+	async forgetRevoked() {
+		const text = await this.#kept.apiKey?.text.catch(() => null);
+		this.forget('token');
+		if (!text) return;
+		const { keys } = await get(portal(`/applications/${this.application.id}`));
+		if (!keys.some(({ suffix }) => suffix && text.endsWith(suffix))) this.forget('apiKey');
 	}
 
 	#issue(kind) {

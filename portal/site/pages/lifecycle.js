@@ -95,7 +95,7 @@ async function optionOf({ id, name, version }, all) {
 	return [id, apiText(await get(portal(`/apis/${id}`)))];
 }
 
-// Returns {fields, save()}, where save resolves to the API's new etag.
+// Returns {fields, save(method, resource)}. save sends the date and the successor to that resource of the API.
 // Other versions of the API come first, and a new deprecation suggests the newest.
 async function deprecationFields(api, again) {
 	const { settings, etag } = api;
@@ -130,14 +130,14 @@ async function deprecationFields(api, again) {
 				'The end date is an announcement, in the portal and in header Sunset. The API is served until you retire it.',
 			),
 		],
-		save: () =>
+		save: (method, resource) =>
 			decide(
-				'PATCH',
-				portal(`/apis/${api.id}/settings`),
+				method,
+				portal(`/apis/${api.id}/${resource}`),
 				{ sunset: sunset.value, successor: successor.value },
 				etag,
 				again,
-			),
+			).then(again),
 	};
 }
 
@@ -145,7 +145,7 @@ function deprecationView(api, again) {
 	const change = async () => {
 		const { fields, save } = await deprecationFields(api, again);
 		return confirmation('Save', [el('h2', {}, `Deprecation of ${apiText(api)}`), fields], () =>
-			save().then(again),
+			save('PATCH', 'settings'),
 		);
 	};
 	return [
@@ -172,9 +172,9 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 				`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`,
 			);
 			// A block must work whatever has changed, so it sends no etag.
-			const act = (etag = api.etag) =>
-				decide('POST', path, {}, targetState === 'BLOCKED' ? null : etag, again).then(() =>
-					again(),
+			const act = () =>
+				decide('POST', path, {}, targetState === 'BLOCKED' ? null : api.etag, again).then(
+					again,
 				);
 			if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act();
 			const [affected, deprecation] = await Promise.all([
@@ -189,7 +189,7 @@ export function stateViews(api, { availableTransitions }, subscribers, again) {
 					deprecation?.fields,
 					affected,
 				],
-				async () => act(await deprecation?.save()),
+				deprecation ? () => deprecation.save('POST', 'deprecate') : act,
 				stopsCalls({ targetState }) ? 'danger' : '',
 			);
 		};

@@ -147,15 +147,18 @@ export async function countText({ total, apis, guides }, q) {
 }
 
 // Arrow keys move between the field and the links of the results. Enter in the field opens the best one.
-function navigate(event) {
-	const stops = [...event.currentTarget.querySelectorAll('input, .results a')];
+// isCurrent() resolves to whether the results belong to the text in the field.
+async function navigate(event, isCurrent) {
+	const box = event.currentTarget;
+	const stops = [...box.querySelectorAll('input, .results a')];
 	const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
 	if (step && stops.includes(event.target)) {
 		event.preventDefault();
 		stops[stops.indexOf(event.target) + step]?.focus();
 	} else if (event.key === 'Enter' && event.target === stops[0]) {
 		event.preventDefault();
-		const best = event.currentTarget.querySelector('.results > li');
+		if (!(await isCurrent()) || !box.isConnected) return;
+		const best = box.querySelector('.results > li');
 		(best?.querySelector('.found a') ?? best?.querySelector('a'))?.click();
 	}
 }
@@ -166,6 +169,7 @@ export function searchBox(value, render) {
 	const results = el('div', {});
 	let request;
 	let timer;
+	let shownQuery;
 
 	async function update(parameters = {}) {
 		const q = input.value.trim();
@@ -179,6 +183,22 @@ export function searchBox(value, render) {
 		if (signal.aborted) return;
 		show(count, text);
 		show(results, view);
+		shownQuery = q;
+	}
+
+	function search() {
+		clearTimeout(timer);
+		return update().catch((error) => {
+			if (error.name === 'AbortError') return;
+			show(count, error.message);
+			show(results);
+			shownQuery = undefined;
+		});
+	}
+
+	async function isCurrent() {
+		if (shownQuery !== input.value.trim()) await search();
+		return shownQuery === input.value.trim();
 	}
 
 	const input = el('input', {
@@ -189,16 +209,19 @@ export function searchBox(value, render) {
 		'aria-label': 'Find an API or an operation',
 		oninput: () => {
 			clearTimeout(timer);
-			timer = setTimeout(
-				() =>
-					update().catch((error) => {
-						if (error.name !== 'AbortError') show(count, error.message);
-					}),
-				WAIT_MS,
-			);
+			timer = setTimeout(search, WAIT_MS);
 		},
 	});
-	return { element: el('div', { onkeydown: navigate }, input, count, results), update };
+	return {
+		element: el(
+			'div',
+			{ onkeydown: (event) => navigate(event, isCurrent) },
+			input,
+			count,
+			results,
+		),
+		update,
+	};
 }
 
 // The API that is being read comes first.

@@ -8,7 +8,13 @@ export class Refusal extends Error {
 	}
 }
 
-// Returns {value, etag}. With an etag, the portal acts only if that state is still the present one.
+function unreachable(error) {
+	throw error.name === 'AbortError'
+		? error
+		: new Refusal(0, 'The portal cannot be reached. Check your connection and try again.');
+}
+
+// Returns {value, text, etag}. With an etag, the portal acts only if that state is still the present one.
 export async function exchange(method, path, body, { signal, etag, parse = JSON.parse } = {}) {
 	const headers = { Accept: 'application/json', 'X-Requested-With': 'devportal' };
 	if (etag) headers['If-Match'] = etag;
@@ -19,12 +25,8 @@ export async function exchange(method, path, body, { signal, etag, parse = JSON.
 		headers,
 		signal,
 		body: isJson ? JSON.stringify(body) : body,
-	}).catch((error) => {
-		throw error.name === 'AbortError'
-			? error
-			: new Refusal(0, 'The portal cannot be reached. Check your connection and try again.');
-	});
-	const text = await response.text();
+	}).catch(unreachable);
+	const text = await response.text().catch(unreachable);
 	let value;
 	try {
 		value = text ? parse(text) : null;
@@ -38,7 +40,7 @@ export async function exchange(method, path, body, { signal, etag, parse = JSON.
 				value?.message ||
 				`The portal answered ${response.status}. Try again.`,
 		);
-	return { value, etag: response.headers.get('ETag') };
+	return { value, text, etag: response.headers.get('ETag') };
 }
 
 export const ask = async (...request) => (await exchange(...request)).value;

@@ -175,7 +175,10 @@ def late_resume_ends_no_new_suspension(person: Person) -> None:
     assert "cannot suspend yourself" in request(
         "ann", "POST", f"{SITE}/customers/suspend", {"owner": "ann", "reason": "-"}
     )
-    ask("sam", "POST", f"{SITE}/customers/suspend", {"owner": "cat", "reason": "Fraud"})
+    fraud = {"owner": "cat", "reason": "Fraud"}
+    assert ask("sam", "POST", f"{SITE}/customers/suspend", fraud)["suspension"]["reason"] == "Unpaid"
+    ask("sam", "POST", f"{SITE}/customers/resume", {"owner": "cat"})
+    ask("sam", "POST", f"{SITE}/customers/suspend", fraud)
     person.click("Resume", "button")
     is_refused(person, "sam has suspended this owner, and the reason remains")
     person.see("Fraud", row("cat"))

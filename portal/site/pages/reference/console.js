@@ -5,7 +5,7 @@ import { ask, portal } from '../server.js';
 import { methodMark, operationName, pathName } from '../words.js';
 import { chosenWay, credentialField } from './credentials.js';
 import { requestOf, targetOf, urlOf } from './message.js';
-import { mayBeRefusal, responseView } from './response.js';
+import { responseView } from './response.js';
 import { hasUsualHeader, headersOf, LANGUAGES } from './samples.js';
 
 const MAX_BODY = 1_400_000; // bytes: the portal takes 2 MiB of JSON, which has the body in base64
@@ -91,8 +91,10 @@ export function consoleOf(context, operation, { fields, parameters, body, header
 	const sendButton = el('button', { class: 'main' }, 'Send');
 	const address = el('span', { class: 'url' });
 	const sentHeaders = el('pre', { class: 'headers' });
-	const readRequest = async () =>
-		requestOf(context, operation, fields, (await credential?.read()) ?? []);
+	async function readRequest() {
+		await context.credentials.forgetRevoked();
+		return requestOf(context, operation, fields, (await credential?.read()) ?? []);
+	}
 	// Returns the request with variables in place of its credentials.
 	const readDraft = () =>
 		requestOf(
@@ -112,17 +114,9 @@ export function consoleOf(context, operation, { fields, parameters, body, header
 	async function submit() {
 		const subscription = await context.access.subscription();
 		const request = await readRequest();
-		const automatic = credential?.automaticKinds() ?? [];
-		let response = await send(context.api, request);
-		// The page's own credential may have been revoked since it was issued.
-		if (
-			response.status === 401 &&
-			automatic.length &&
-			mayBeRefusal(response, request, context.api)
-		) {
-			for (const kind of automatic) context.credentials.forget(kind);
-			response = await send(context.api, await readRequest());
-		}
+		const response = await send(context.api, request);
+		// The call is never repeated, because a backend that answers 401 may have acted on it.
+		if (response.status === 401) context.credentials.forget('apiKey');
 		context.access.refresh();
 		return responseView(context, operation, request, response, subscription);
 	}

@@ -113,18 +113,17 @@ function secretInput({ credentials, access }, enforced, kind) {
 		];
 	}
 	async function read() {
-		if (!isAutomatic()) return input.value.trim();
+		if (input.value.trim()) return input.value.trim();
 		if (!canIssue())
 			throw new Error(
 				`This call needs a key and an active subscription. Press “Get a key”, or paste your own ${noun}.`,
 			);
 		return (await credentials.get(kind)).text;
 	}
-	const isAutomatic = () => !input.value.trim();
-	return { view, read, isAutomatic };
+	return { view, read };
 }
 
-// Returns {view, refresh(), read(), automaticKinds()}, or null for an operation that needs no credentials.
+// Returns {view, refresh(), read()}, or null for an operation that needs no credentials.
 // read resolves to the credentials for requestOf.
 export function credentialField(context, enforced) {
 	if (!waysOf(enforced).length) return null;
@@ -160,7 +159,5 @@ export function credentialField(context, enforced) {
 			Promise.all(
 				chosenWay(context, enforced).map(async (kind) => [kind, await inputs[kind].read()]),
 			),
-		automaticKinds: () =>
-			chosenWay(context, enforced).filter((kind) => inputs[kind].isAutomatic?.()),
 	};
 }

@@ -145,8 +145,14 @@ export function requestView(context, operation, details) {
 		show(controls, credentialSwitch(context, enforced, update), body?.choice());
 		update();
 	}
-	const copy = async () =>
-		sampleOf(context, operation, fields, await readSecrets().catch(() => new Map()));
+	async function copy() {
+		const secrets = await credentials
+			.forgetRevoked()
+			.then(readSecrets)
+			.catch(() => new Map());
+		showSample(secrets);
+		return sampleOf(context, operation, fields, secrets);
+	}
 	const languages = tabs(
 		null,
 		Object.keys(LANGUAGES).map((name) => [

@@ -22,7 +22,7 @@ function faultCode(status, json) {
 }
 
 // Without a body in JSON, or with the API's own errorBody, an error of the gateway looks like one of the backend.
-export const mayBeRefusal = ({ status, body }, request, { errors }) =>
+const mayBeRefusal = ({ status, body }, request, { errors }) =>
 	faultCode(status, parseJson(body)) > 0 ||
 	(status >= 400 &&
 		(errors === 'custom' ||

@@ -106,6 +106,7 @@ static const struct {
 	{ "/api/portal/v1/apis" ID "/usage", "n...." },
 	{ "/api/portal/v1/apis" ID "/impact", ".n..." },
 	{ "/api/portal/v1/apis" ID "/settings", "n..n." },
+	{ "/api/portal/v1/apis" ID "/deprecate", ".n..." },
 	{ "/api/portal/v1/apis" ID "/join", "p.p.p" },
 	{ "/api/portal/v1/apis" ID "/join/keys", "p...." },
 	{ "/api/portal/v1/brand", "*...." },

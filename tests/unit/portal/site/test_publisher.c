@@ -54,6 +54,23 @@ static void invalid_settings_are_refused(void **state)
 		assert_int_equal(set(s, api, bodies[i]).status, 400);
 }
 
+static void deprecation_and_its_end_date_are_stored_together_or_not_at_all(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+	const char *path = arena_printf(s->a, "/api/portal/v1/apis/%s/deprecate", api);
+
+	as("pat", ROLE_PUBLISHER);
+	assert_int_equal(
+		ask(s, "POST", path, "{'sunset':'2099-01-01','successor':'x'}").status, 400);
+	assert_int_equal(catalog_by_id(s->portal.catalog, api)->state, STATE_PUBLISHED);
+	assert_int_equal(catalog_by_id(s->portal.catalog, api)->sunset_s, 0);
+	assert_int_equal(ask(s, "POST", path, "{'sunset':'2099-01-01'}").status, 204);
+	assert_int_equal(ask(s, "POST", path, "{'sunset':'2098-01-01'}").status, 409);
+	assert_int_equal(catalog_by_id(s->portal.catalog, api)->state, STATE_DEPRECATED);
+	assert_int_equal(catalog_by_id(s->portal.catalog, api)->sunset_s, 4070908800);
+}
+
 static void deprecation_reaches_gateways_and_subscribers(void **state)
 {
 	struct scene *s = *state;
@@ -158,6 +175,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(restriction_holds_until_a_publisher_lifts_it),
 		SCENE_TEST(invalid_settings_are_refused),
+		SCENE_TEST(deprecation_and_its_end_date_are_stored_together_or_not_at_all),
 		SCENE_TEST(deprecation_reaches_gateways_and_subscribers),
 		SCENE_TEST(subscribers_learn_a_successor_that_they_may_see),
 		SCENE_TEST(a_deprecation_is_undone_with_its_end_date),
