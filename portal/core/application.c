@@ -354,13 +354,24 @@ char *application_grant_tag(struct arena *a, const char *api, const char *scope)
 	return arena_printf(a, "%s %s", api, scope);
 }
 
+char *application_subscriber_tag(struct arena *a, const char *api)
+{
+	return arena_printf(a, "subscriber:%s", api);
+}
+
 struct vec application_tags(struct arena *a, const struct json *object)
 {
 	struct vec tags = { 0 };
 
-	json_foreach (s, json_path(object, "spec", "subscriptions", NULL))
-		if (json_get_str(s, "api"))
-			vec_add(a, &tags, arena_dup(a, json_get_str(s, "api")));
+	json_foreach (s, json_path(object, "spec", "subscriptions", NULL)) {
+		const char *api = json_get_str(s, "api");
+		const char *status = json_get_str(s, "status");
+
+		if (api)
+			vec_add(a, &tags, arena_dup(a, api));
+		if (api && !str_eq(status, "ON_HOLD") && !str_eq(status, "REJECTED"))
+			vec_add(a, &tags, application_subscriber_tag(a, api));
+	}
 	json_foreach (k, json_path(object, "spec", "keys", NULL))
 		json_foreach (scopes, json_get(k, "grants"))
 			json_foreach (scope, scopes)

@@ -172,8 +172,10 @@ void applications_each(const struct indexer *x, const char *owner, const char *t
 const char *application_owner(const struct json *object);
 
 /* Returns a PortalApplication's tags (const char *) in the indexer: the API ids of its
- * subscriptions, and an application_grant_tag for each of its grants. */
+ * subscriptions, an application_subscriber_tag for each that is neither waiting nor declined, and
+ * an application_grant_tag for each of its grants. */
 struct vec application_tags(struct arena *a, const struct json *object);
+char *application_subscriber_tag(struct arena *a, const char *api);
 char *application_grant_tag(struct arena *a, const char *api, const char *scope);
 
 struct subscription *application_subscription(const struct application *app, const char *api);

@@ -163,6 +163,17 @@ static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c,
 	       bills_mark(x->bus, month, MONTH_GAP, now_s(x), err);
 }
 
+/* Opens the first month. Stored bills show that an earlier cursor was lost, and maybe events too.
+ */
+static bool cursor_begin(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	struct bus_stream_state bills;
+
+	c->month = month_of(a, now_s(x));
+	return bus_stream_state(x->bus, BUS_STREAM_BILLS, &bills, err) &&
+	       (bills.messages == 0 || cursor_mark_gap(x, a, c, err));
+}
+
 /* Closes the open month if it is over. Call it only when all events have been added. */
 static bool cursor_close_month(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
@@ -362,8 +373,10 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		return cursor_close_month(x, a, &c, err);
 	}
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
-	/* Events may be missing if this is the first round, or if sequence numbers were skipped. */
-	is_complete = c.month && last - c.after == (int64_t)events.n;
+	if (!c.month && !cursor_begin(x, a, &c, err))
+		return false;
+	/* Events may be missing if sequence numbers were skipped. */
+	is_complete = last - c.after == (int64_t)events.n;
 	vec_foreach (const struct bus_record *, e, &events) {
 		if (!is_from_its_namespace(a, e))
 			continue;

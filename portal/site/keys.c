@@ -124,16 +124,18 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 			json_add(list,
 				json_format(t->arena,
 					"{'id':%s,'etag':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
-					"'formerPolicy':%s,'reason':%s,'decision':%j,'withheldScopes':%j,"
+					"'formerPolicy':%s,'reason':%s,'decision':%j,'withheldScopes':%j,'mayRemove':%b,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
 					"'plans':%j,'successor':%j,'qualifier':%s,'lacksSandbox':%b,'takesPortalKeys':%b}}",
 					s->id, state_of_subscription(t, app, s, false).etag,
 					s->status, s->policy, s->requested_policy,
 					s->policy_changed_s, s->since_s, s->former_policy,
 					s->reason, plan_decision_json(t->arena, &s->decision),
-					withheld_scopes(t, *app, e), e->id, e->title, e->version,
-					lifecycle_name(e->state), e->sunset_s,
-					json_of_texts(t->arena, &e->security),
+					withheld_scopes(t, *app, e),
+					!subscription_has_block(s) ||
+						caller_publishes(&t->caller, e->gateway),
+					e->id, e->title, e->version, lifecycle_name(e->state),
+					e->sunset_s, json_of_texts(t->arena, &e->security),
 					plans_of_subscriber(t->arena, e, &t->caller, s->policy),
 					site_successor(t, e), site_qualifier(t, e),
 					api_lacks_sandbox(e), site_api_takes_keys(e)));

@@ -37,11 +37,13 @@ static bool subscriber_count(void *arg, const char *text UNUSED, size_t n UNUSED
 
 static struct json *managed_view(struct txn *t, const struct entry *e, const struct map *counts)
 {
-	int64_t n = (int64_t)indexer_tag_count(counts, e->id);
+	const char *tag = application_subscriber_tag(t->arena, e->id);
+	int64_t n = (int64_t)indexer_tag_count(counts, tag);
 
 	if (e->other_id)
-		indexer_each_tagged(
-			t->portal->applications, e->other_id, e->id, subscriber_count, &n);
+		indexer_each_tagged(t->portal->applications,
+			application_subscriber_tag(t->arena, e->other_id), tag, subscriber_count,
+			&n);
 	return json_format(t->arena,
 		"{'id':%s,'title':%s,'version':%s,'gateway':%s,'state':%s,'sunset':%l,'subscribers':%l}",
 		e->id, e->title, e->version, e->gateway, lifecycle_name(e->state), e->sunset_s, n);

@@ -140,6 +140,19 @@ export function button(text, act, { question, style } = {}) {
 	];
 }
 
+// A link to a file of the portal. The page fetches it, because browsers do not show why a download has failed.
+export function downloadLink(text, properties) {
+	const outcome = el('span', { class: 'outcome' });
+	async function save() {
+		const { href, download } = link;
+		const file = URL.createObjectURL(new Blob([(await exchange('GET', href)).text]));
+		el('a', { href: file, download }).click();
+		URL.revokeObjectURL(file);
+	}
+	const link = el('a', { ...properties, onclick: guarded(save, outcome) }, text);
+	return [link, outcome];
+}
+
 // A form with a cancel button is in a dialog, where the refusal belongs above the buttons.
 export function form(fields, text, act, style, cancel) {
 	const outcome = el('div', { 'aria-live': 'polite' });

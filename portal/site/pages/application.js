@@ -56,10 +56,14 @@ function daysNeeded({ keys, subscriptions }, recent) {
 	);
 }
 
-function lookBack(path, application, recent) {
-	const days = daysNeeded(application, recent);
-	return days > DAYS && recent.days === DAYS ? readUsage(path, days) : recent;
-}
+// Resolves to a report that reaches back far enough, or to null if the usage cannot be read. promise is that of the recent report.
+const lookBack = (path, application, promise) =>
+	promise
+		.then((recent) => {
+			const days = daysNeeded(application, recent);
+			return days > DAYS && recent.days === DAYS ? readUsage(path, days) : recent;
+		})
+		.catch(() => null);
 
 // ---- settings ----
 
@@ -168,10 +172,13 @@ export async function applicationPage(main, id) {
 	const path = `/applications/${id}`;
 	const [application, who] = await Promise.all([get(portal(path)), person()]);
 	const recent = readUsage(path, DAYS);
-	const report = await recent
-		.then((report) => lookBack(path, application, report))
-		.catch(() => null);
+	let report = await lookBack(path, application, recent);
 	const again = () => get(portal(path)).then(fill);
+	async function refresh() {
+		const current = await get(portal(path));
+		report = await lookBack(path, current, readUsage(path, DAYS));
+		fill(current);
+	}
 	const [news, keys, subscriptions, settings] = Array.from({ length: 4 }, () => el('div', {}));
 	const usage = usageTab(path, recent, application, again);
 	const heading = el('h1', {});
@@ -188,16 +195,17 @@ export async function applicationPage(main, id) {
 			current.subscriptions.map(planNews),
 		);
 		show(keys, keysView(current, report, again));
-		show(subscriptions, subscriptionsView(current, report?.rows, again));
+		show(subscriptions, subscriptionsView(current, report?.rows, who, again));
 		show(settings, settingsView(current, who, again));
 	}
 	// WSO2's portal has the addresses /productionkeys and /sandboxkeys.
 	const tabs = pageTabs(`/devportal${path}`, [
-		{ name: 'Usage', path: 'usage', content: usage.view },
+		{ name: 'Usage', path: 'usage', content: usage.view, refresh: usage.view[0].refresh },
 		{
 			name: 'Keys',
 			path: 'keys',
 			matches: /keys$/,
+			refresh,
 			content: [
 				el(
 					'div',
@@ -214,6 +222,7 @@ export async function applicationPage(main, id) {
 		{
 			name: 'Subscriptions',
 			path: 'subscriptions',
+			refresh,
 			content: [el('h2', {}, 'Subscriptions'), subscriptions],
 		},
 		{

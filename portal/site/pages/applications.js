@@ -23,7 +23,7 @@ const card = ({ applicationId, name, owner, subscriptionCount }) =>
 					'div',
 					{ class: 'soft' },
 					groupOf(owner) && `Team ${groupOf(owner)} · `,
-					`Subscribed to ${counted(subscriptionCount, 'API')}`,
+					counted(subscriptionCount, 'subscription'),
 				),
 			),
 		),

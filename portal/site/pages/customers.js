@@ -1,5 +1,5 @@
 // All owners of applications, for publishers: their plans, their calls in a month, and suspensions.
-import { button, confirmation, decide, failure } from './action.js';
+import { button, confirmation, decide, downloadLink, failure } from './action.js';
 import { el, select, show, soft, table } from './dom.js';
 import { reasonField } from './plans.js';
 import { requirePublisher } from './publisher.js';
@@ -144,7 +144,7 @@ export async function customersPage(main) {
 		{ onchange: () => turnTo(offset) },
 		Array.from({ length: MONTHS }, (_, i) => monthOption(i)),
 	);
-	const download = el('a', { class: 'main' }, 'Download CSV');
+	const [download, downloadOutcome] = downloadLink('Download CSV', { class: 'main' });
 	const notes = el('div', { 'aria-live': 'polite' });
 	const list = el('div', {});
 	let offset = 0;
@@ -156,7 +156,13 @@ export async function customersPage(main) {
 		timer = setTimeout(() => turnTo(0), TYPING_PAUSE_MS);
 	}
 
-	const turnTo = (start) => read(start).catch((error) => show(notes, failure(error)));
+	// The list must not show the numbers of another month or search, whether the read is slow or fails.
+	function turnTo(start) {
+		const place = soft('Loading…');
+		show(notes);
+		show(list, place);
+		read(start).catch((error) => place.replaceWith(failure(error)));
+	}
 
 	const pager = (total) =>
 		total > PAGE_ROWS && [
@@ -237,6 +243,7 @@ export async function customersPage(main) {
 			el('label', {}, 'Calls in', month),
 			download,
 		),
+		downloadOutcome,
 		soft(
 			maySuspend
 				? 'This list has the owners who have an application now, or are suspended. To find another person, enter the whole user name.'
@@ -248,11 +255,10 @@ export async function customersPage(main) {
 		el(
 			'p',
 			{},
-			el(
-				'a',
-				{ href: portal('/subscriptions.csv'), download: 'subscriptions.csv' },
-				'Export all subscriptions',
-			),
+			downloadLink('Export all subscriptions', {
+				href: portal('/subscriptions.csv'),
+				download: 'subscriptions.csv',
+			}),
 		),
 	);
 	return 'Customers';

@@ -30,11 +30,12 @@ function settingsForm(id, again) {
 		['roles', 'Members of some groups'],
 	]);
 	const approval = select({}, [
-		['', 'Work at once'],
+		['', 'Wait only if their plan says so'],
 		['yes', 'Wait for approval'],
 	]);
 	let shownTag;
 	function update({ settings, etag }) {
+		if (shownTag === etag) return; // keeps what the user has chosen
 		shownTag = etag;
 		visibility.value = settings.audience.visibility;
 		roles.value = settings.audience.roles.join(', ');
@@ -220,8 +221,8 @@ export async function managePage(main, id) {
 	const tabs = pageTabs(
 		`/devportal/publisher/${id}`,
 		[
-			{ name: 'Usage', path: 'usage', content: usage },
-			{ name: 'Subscribers', path: 'subscribers', content: subscribers },
+			{ name: 'Usage', path: 'usage', content: usage, refresh: usage.refresh },
+			{ name: 'Subscribers', path: 'subscribers', content: subscribers, refresh: fill },
 			api.operations.length > 0 && {
 				name: 'Compare',
 				path: 'compare',

@@ -108,6 +108,18 @@ export function decisions(plans, subscriber, again, who) {
 	];
 }
 
+function moveEffect(plans, { status, requestedPolicy }) {
+	if (status === 'ON_HOLD')
+		return 'This changes only the plan of the request, which still waits for approval.';
+	if (status !== 'UNBLOCKED')
+		return `The plan applies when you ${status === 'REJECTED' ? 'approve' : 'unblock'} the subscription.`;
+	return [
+		'Its keys and tokens get the plan within 5 seconds.',
+		requestedPolicy &&
+			` This approves the request for ${planTitle(plans, requestedPolicy)} if you choose that plan, and otherwise declines it.`,
+	];
+}
+
 function moveButton(plans, subscriber, again) {
 	const { name, policy } = subscriber;
 	const choice = {
@@ -116,7 +128,7 @@ function moveButton(plans, subscriber, again) {
 		plans,
 		current: policy,
 		warningOf: (plan) => quotaWarning(plans, policy, plan),
-		text: 'Its keys and tokens get the plan within 5 seconds.',
+		text: moveEffect(plans, subscriber),
 	};
 	return (
 		plans.some((plan) => plan.name !== policy) &&
@@ -187,7 +199,10 @@ export function plansView({ plans }, subscribers) {
 				planLimit(plan),
 				plan.customers ? 'Customers and staff' : 'Staff',
 				plan.approval ? 'Wait for approval' : 'Start at once',
-				subscribers.filter(({ policy }) => policy === plan.name).length,
+				subscribers.filter(
+					({ policy, status }) =>
+						policy === plan.name && !['ON_HOLD', 'REJECTED'].includes(status),
+				).length,
 			]),
 		),
 		soft('Plans are the ', where, '.'),

@@ -44,7 +44,7 @@ async function unsubscribe({ id, api, etag }, again) {
 }
 
 // rows: of the usage report; null if it cannot be read.
-export function subscriptionsView({ subscriptions, suspensionReason }, rows, again) {
+export function subscriptionsView({ subscriptions, suspensionReason }, rows, who, again) {
 	if (!subscriptions.length)
 		return el(
 			'p',
@@ -71,14 +71,16 @@ export function subscriptionsView({ subscriptions, suspensionReason }, rows, aga
 				isEnded || suspensionReason
 					? el('span', { class: 'mark warn' }, isEnded ? 'Ended' : 'Suspended')
 					: [subscriptionMark(status), status === 'ON_HOLD' && reasonView(reason)],
-				el(
-					'div',
-					{ class: 'actions' },
-					changeButton(subscription, rowOf(rows, subscription), again),
-					button('Unsubscribe', () => unsubscribe(subscription, again), {
-						style: 'danger',
-					}),
-				),
+				!who.suspensionReason &&
+					el(
+						'div',
+						{ class: 'actions' },
+						changeButton(subscription, rowOf(rows, subscription), again),
+						subscription.mayRemove &&
+							button('Unsubscribe', () => unsubscribe(subscription, again), {
+								style: 'danger',
+							}),
+					),
 			];
 		}),
 	);

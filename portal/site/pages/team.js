@@ -32,14 +32,14 @@ export function ownerFields(who) {
 	};
 }
 
-// Returns whether the owner has signed in or has an application. Throws for an unknown user, because nobody would see the application any more.
+// Returns the owner's row of Customers, or null for a team without an application. Throws for an unknown user, because nobody would see the application any more.
 // The REST API accepts any name, so that scripts can prepare for people who have not signed in yet.
-async function ownerIsKnown(owner) {
+async function customerNamed(owner) {
 	const {
 		customers: [first],
 	} = await get(portal(`/customers?${new URLSearchParams({ q: owner, limit: 1 })}`));
-	if (first?.owner === owner) return true;
-	if (groupOf(owner)) return false;
+	if (first?.owner === owner) return first;
+	if (groupOf(owner)) return null;
 	const remedy =
 		first?.email?.toLowerCase() === owner.toLowerCase()
 			? `That is the address of the user “${first.owner}”, so enter this name.`
@@ -48,7 +48,8 @@ async function ownerIsKnown(owner) {
 }
 
 // Returns {view, keeps()}. Whoever knows a key can use it after a transfer, so the keys of a suspended owner are revoked unless the user objects.
-function credentialsField({ owner, suspensionReason }) {
+// customer is the new owner, if the page knows that row of Customers.
+function credentialsField({ owner, suspensionReason }, customer) {
 	const revocation = el('input', {
 		type: 'checkbox',
 		checked: Boolean(suspensionReason),
@@ -56,8 +57,15 @@ function credentialsField({ owner, suspensionReason }) {
 	});
 	const effect = el('p', { 'aria-live': 'polite' });
 	function showEffect() {
-		effect.className = suspensionReason && !revocation.checked ? 'bad' : '';
-		if (revocation.checked)
+		effect.className =
+			customer?.suspension || (suspensionReason && !revocation.checked) ? 'bad' : '';
+		if (customer?.suspension)
+			show(
+				effect,
+				revocation.checked && 'Its keys, secrets and tokens are revoked. ',
+				`The new owner is suspended, so all its calls are refused until a publisher resumes ${ownerText(customer.owner)}.`,
+			);
+		else if (revocation.checked)
 			show(
 				effect,
 				'Its keys, secrets and tokens are revoked within 5 seconds. Its subscriptions stay, and the new owner must create new keys.',
@@ -100,8 +108,9 @@ export function transferForm(application, who, again) {
 		'Transfer',
 		async () => {
 			const owner = input.value.trim();
-			const isKnown = teamsOf(who).includes(groupOf(owner)) || (await ownerIsKnown(owner));
-			const credentials = credentialsField(application);
+			const customer = isAdmin ? await customerNamed(owner) : null;
+			const isKnown = customer || teamsOf(who).includes(groupOf(owner));
+			const credentials = credentialsField(application, customer);
 			return confirmation(
 				'Transfer',
 				[
@@ -179,6 +188,7 @@ export function detailsForm(id, again) {
 			),
 		],
 		update: (application) => {
+			if (shownTag === application.etag) return; // keeps what the user is typing
 			shownTag = application.etag;
 			show(owner, ownerView(application));
 			name.value = application.name;

@@ -152,7 +152,7 @@ async function firstReport(path, promise, days) {
 }
 
 // first is the promise of the report for so many days. nameOf(row) names a row, in that column. details(report) adds tables,
-// and advice(row, status, code) explains an error.
+// and advice(row, status, code) explains an error. The returned element has a method refresh().
 export function usageView({
 	path,
 	days,
@@ -166,17 +166,18 @@ export function usageView({
 }) {
 	const names = { ...OUTCOMES, request };
 	const place = el('div', {});
-	const period = select(
-		{
-			'aria-label': 'Period',
-			onchange: () => {
-				const days = Number(period.value);
-				fill(readUsage(path, days).then((report) => ({ report, days })));
-			},
-		},
-		PERIODS,
-		days,
-	);
+	const period = select({ 'aria-label': 'Period', onchange: () => fill(read()) }, PERIODS, days);
+	function read() {
+		const days = Number(period.value);
+		return readUsage(path, days).then((report) => ({ report, days }));
+	}
+	// The old report stays until the new one is there, so that the page keeps its scroll position.
+	async function refresh() {
+		const chosen = period.value;
+		const promise = read();
+		await Promise.allSettled([promise]);
+		if (period.value === chosen) fill(promise);
+	}
 	const reportView = ({ report, days }) => [
 		el(
 			'div',
@@ -211,10 +212,11 @@ export function usageView({
 		);
 	}
 	fill(firstReport(path, first, days));
-	return el(
+	const section = el(
 		'section',
 		{ 'aria-label': 'Usage', class: 'usage' },
 		el('div', { class: 'heading' }, el('h2', {}, 'Usage'), period),
 		place,
 	);
+	return Object.assign(section, { refresh });
 }

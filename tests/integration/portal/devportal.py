@@ -440,7 +440,7 @@ def keys_and_usage(person: Person) -> None:
     person.tab("Usage")
     person.see_in_usage("401, code 900901")
     person.click("Applications", "nav/a")
-    person.see("Subscribed to 1 API")
+    person.see("1 subscription")
     person.check("applications")
     frequent_error_hides_no_other(person)
 

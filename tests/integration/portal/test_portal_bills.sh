@@ -76,6 +76,8 @@ test_1_statistics_do_not_evict_the_bill() {
 	new_portal
 	bulk events 70
 	eventually ann_has 70
+	# A new installation has lost nothing.
+	bill "$month" .missing | fails grep 'may be missing'
 	# The first events expire, so they cannot be counted again.
 	request watcher "\$JS.API.STREAM.UPDATE.USAGE" "$(stream USAGE '.config.max_msgs = 5 | .config')"
 	bulk statistics 200

@@ -1,4 +1,5 @@
 // The first view of an API, and the view of a tag.
+import { downloadLink } from '../action.js';
 import { copyButton, el, facts, soft } from '../dom.js';
 import { scopesOf, takesTokens } from '../key.js';
 import { link, markdown } from '../markdown.js';
@@ -112,14 +113,10 @@ function aboutFacts({ api, root }) {
 			'Download',
 			[
 				Object.keys(object(root.paths)).length > 0 && [
-					el(
-						'a',
-						{
-							href: store(`/apis/${api.id}/swagger`),
-							download: `${api.title}-${api.version}.json`,
-						},
-						'OpenAPI document',
-					),
+					downloadLink('OpenAPI document', {
+						href: store(`/apis/${api.id}/swagger`),
+						download: `${api.title}-${api.version}.json`,
+					}),
 					' · ',
 				],
 				el('a', { href: portal(`/apis/${api.id}/markdown`) }, 'Markdown'),

@@ -180,7 +180,7 @@ static void person_without_another_role_has_only_the_own_apis(void **state)
 		size_t side;
 		const char *expected;
 	} cases[] = {
-		{ "GET", "/api/portal/v1/managed-apis", 0, "\"subscribers\":1" },
+		{ "GET", "/api/portal/v1/managed-apis", 0, "\"title\":\"Orders\"" },
 		{ "GET", "/api/portal/v1/requests", 0, "Orders-user" },
 		{ "GET", "/api/portal/v1/customers", 0, "Orders-user" },
 		{ "GET", "/api/portal/v1/customers?month=2026-11", 0, "\"calls\":7," },
