@@ -57,11 +57,11 @@ static bool leaves_base_path(struct arena *a, const char *path)
 	return false;
 }
 
-/* Returns whether the page must not set this header. These are connection headers, cookies, and the
+/* Returns whether the page must not set this header. These are connection headers, and the
  * headers with the client's address, which gateways trust if the portal sends them. */
 static bool header_is_reserved(const char *name)
 {
-	static const char *const reserved[] = { "Connection", "Content-Length", "Cookie", "Expect",
+	static const char *const reserved[] = { "Connection", "Content-Length", "Expect",
 		"Forwarded", "Host", "Keep-Alive", "TE", "Trailer", "Transfer-Encoding", "Upgrade",
 		"X-Forwarded-For", "X-Real-IP" };
 

@@ -7,7 +7,7 @@ const SCOPE_MISSING = 900910;
 const FAULTS = {
 	400: [
 		400,
-		'A parameter or the body does not match the document, and the response names which. The document’s own example can be wrong, too. Rarely, the path has a forbidden character.',
+		'A parameter or the body does not match the document, and the response names which. An example can be wrong, too, especially one that the portal has generated from a schema. Rarely, the path has a forbidden character.',
 	],
 	429: [
 		429,

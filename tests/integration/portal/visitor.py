@@ -283,7 +283,7 @@ def read_api_with_only_routes(person: Person) -> None:
     person.write("input[name=path]", "a b/%2F{é}#?x=1")
     url = "https://GATEWAY/proxy/api/a%20b/%2F%7B%C3%A9%7D%23?x=1&key="
     person.see(f"GET {url}", ADDRESS)
-    assert person.copy(ADDRESS) == f"curl -k '{url}'\"$API_KEY\"{ACCEPT}"
+    assert person.copy(ADDRESS) == f"# Replace GATEWAY first.\ncurl -k '{url}'\"$API_KEY\"{ACCEPT}"
     person.open("Authentication")
     person.see("the query parameter key", "p")
     assert person.copy("section[@aria-label='With an API key']").endswith(

@@ -3,12 +3,12 @@ import { el } from '../dom.js';
 import { scopesOf } from '../key.js';
 import { isFromPortal, waysOf } from './credentials.js';
 import { detailsOf } from './document.js';
-import { operationFields, parametersWithoutExample } from './inputs.js';
-import { requestOf } from './message.js';
+import { operationFields } from './inputs.js';
+import { replacementText, requestOf } from './message.js';
 import { LANGUAGES, shellQuote } from './samples.js';
 
 export const keyPlace = ({ name, in: where }) => [
-	where === 'query' ? 'the query parameter ' : 'the header ',
+	{ query: 'the query parameter ', cookie: 'the cookie ' }[where] ?? 'the header ',
 	el('code', {}, name),
 ];
 
@@ -32,21 +32,8 @@ export function tokenCommand({ url, selfSigned }, scopes, client) {
 		.join('\n');
 }
 
-// Returns what a caller must replace: the wildcard of a route, and the required parameters without an example.
-function placeholdersOf(context, operation) {
-	const details = detailsOf(context.root, operation);
-	const invented = parametersWithoutExample(context, operation, details);
-	const isFilled = (name) =>
-		details.parameters.some(
-			(p) => p.in === 'path' && `{${p.name}}` === name && !invented.includes(p),
-		);
-	return [
-		...(operation.path.match(/\{[^}]*\}|\*+$/g) ?? [])
-			.filter((name) => !isFilled(name))
-			.map((name) => `${name} in the path`),
-		...invented.filter((p) => p.in !== 'path').map(({ name }) => `the value of ${name}`),
-	];
-}
+const fieldsOf = (context, operation) =>
+	operationFields(context, operation, detailsOf(context.root, operation)).fields;
 
 const isDeprecated = ({ written }) => written.deprecated === true;
 
@@ -84,7 +71,9 @@ function bestOperation(context, operations, preferred) {
 		(operation) => operation === preferred,
 		({ path }) => !/[{*]/.test(path),
 	);
-	return candidates.find((each) => !placeholdersOf(context, each).length) ?? candidates[0];
+	const isComplete = (operation) =>
+		!requestOf(context, operation, fieldsOf(context, operation), []).placeholders.length;
+	return candidates.find(isComplete) ?? candidates[0];
 }
 
 // Says where the credential belongs, and links to the reference. The link opens another tab,
@@ -123,21 +112,18 @@ export function firstCall(context, key, preferred) {
 	const operation = bestOperation(context, accepting, preferred);
 	if (!operation) return { command: setup, advice: adviceView(context, accepting[0], kind) };
 	const way = waysOf(operation.enforced).find((way) => way.includes(kind));
-	const { fields } = operationFields(context, operation, detailsOf(context.root, operation));
 	const request = requestOf(
 		context,
 		operation,
-		fields,
+		fieldsOf(context, operation),
 		way.map((each) => [each]),
 	);
-	const placeholders = placeholdersOf(context, operation);
 	const command = [setup, LANGUAGES.curl(request)].filter(Boolean).join('\n');
 	return {
 		operation,
 		command,
 		remarks: [
-			placeholders.length > 0 &&
-				`Replace ${new Intl.ListFormat('en').format(placeholders)} first.`,
+			replacementText(request.placeholders),
 			isDeprecated(operation) && 'This operation is deprecated.',
 			way.length > 1 &&
 				`This operation needs ${kind === 'apiKey' ? 'a second credential' : 'an API key'} as well.`,

@@ -6,7 +6,7 @@ import { methodMark, operationName, pathName } from '../words.js';
 import { chosenWay, credentialField } from './credentials.js';
 import { requestOf, targetOf, urlOf } from './message.js';
 import { responseView } from './response.js';
-import { hasUsualHeader, headersOf, LANGUAGES } from './samples.js';
+import { hasUsualHeader, headersOf, programOf } from './samples.js';
 
 const MAX_BODY = 1_400_000; // bytes: the portal takes 2 MiB of JSON, which has the body in base64
 const MAX_OPEN_OPTIONAL = 5; // more optional parameters begin folded
@@ -110,7 +110,7 @@ export function consoleOf(context, operation, { fields, parameters, body, header
 		show(sentHeaders, headersText(request));
 	}
 	// A caller without a credential gets a command that reads it from the environment.
-	const readCommand = async () => LANGUAGES.curl(await readRequest().catch(readDraft));
+	const readCommand = async () => programOf('curl', await readRequest().catch(readDraft));
 	async function submit() {
 		const subscription = await context.access.subscription();
 		const request = await readRequest();

@@ -13,10 +13,11 @@ import {
 	typeOf,
 } from './document.js';
 import { examplesOf, givenValue, isHidden, valueOf } from './example.js';
-import { bodySet, headerSet } from './message.js';
+import { bodySet, cookieAdd, headerSet } from './message.js';
 import { encodedPairs, pairsOf, scalarText, textOf } from './styles.js';
 
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
+const NO_FILE = new File([], 'FILE'); // stands for a required file in the samples
 
 const unescaped = (value) => value;
 const asText = (value) =>
@@ -53,19 +54,17 @@ function control(root, schema, { required, value, example }) {
 		const input = el('input', { type: 'file', required, multiple: isArray });
 		return {
 			input,
-			read: () =>
-				chosen(input.files.length || !required ? [...input.files] : [new File([], 'FILE')]),
+			read: () => chosen(input.files.length || !required ? [...input.files] : [NO_FILE]),
 		};
 	}
 	if (choices) {
-		const input = select(
-			{ required, multiple: isArray },
-			[
-				...(required || isArray ? [] : [['', '(not set)']]),
-				...choices.map((choice) => [choice, choice]),
-			],
-			asText([value].flat()[0]),
-		);
+		const input = select({ required, multiple: isArray }, [
+			...(required || isArray ? [] : [['', '(not set)']]),
+			...choices.map((choice) => [choice, choice]),
+		]);
+		const preset = [value].flat().map(asText);
+		for (const option of input.options)
+			if (preset.includes(option.value)) option.selected = true;
 		return {
 			input,
 			read: () =>
@@ -108,32 +107,34 @@ const isRequired = (parameter) => parameter.required === true || parameter.in ==
 function exampleOf(root, parameter) {
 	const schema = flatten(root, parameter.schema);
 	const item = givenValue(flatten(root, schema.items));
-	return parameter.example ?? givenValue(schema) ?? (item === undefined ? undefined : [item]);
+	return parameter.example ?? (item === undefined ? givenValue(schema) : valueOf(root, schema));
 }
 
-// The portal does not forward cookies. Credentials and the body have fields of their own.
+// Credentials and the body have fields of their own.
 function hasField({ api }, { enforced: { apiKey } }, { name, in: where }) {
-	if (where === 'query') return apiKey?.in !== 'query' || apiKey.name !== name;
+	if (['query', 'cookie'].includes(where)) return apiKey?.in !== where || apiKey.name !== name;
 	if (where !== 'header') return ['path', 'querystring'].includes(where);
-	const reserved = ['Content-Type', api.authHeader, apiKey?.in !== 'query' && apiKey?.name];
+	const reserved = [
+		'Content-Type',
+		api.authHeader,
+		!['query', 'cookie'].includes(apiKey?.in) && apiKey?.name,
+	];
 	return (
 		HEADER_NAME.test(name) &&
 		!reserved.some((other) => text(other).toLowerCase() === name.toLowerCase())
 	);
 }
 
-// Returns the required parameters for which the document has no example.
-export const parametersWithoutExample = (context, operation, { parameters }) =>
-	parameters.filter(
-		(parameter) =>
-			isRequired(parameter) &&
-			hasField(context, operation, parameter) &&
-			exampleOf(context.root, parameter) === undefined,
-	);
-
 function parameterApply(request, parameter, value) {
 	const { name, in: where } = parameter;
 	if (where === 'header') headerSet(request, name, textOf(parameter, value, unescaped));
+	else if (where === 'cookie')
+		for (const pair of pairsOf(
+			parameter,
+			value,
+			parameter.style === 'cookie' ? unescaped : encodeURIComponent,
+		))
+			cookieAdd(request, pair.join('='));
 	else if (where === 'path')
 		request.path = request.path.replaceAll(`{${name}}`, () =>
 			textOf(parameter, value, encodeURIComponent),
@@ -155,10 +156,16 @@ function parameterField(root, parameter) {
 		value: required ? shown(example ?? invented) : '',
 		example: shown(example),
 	});
+	const initial = input.value;
+	function apply(request) {
+		if (read() !== undefined) parameterApply(request, parameter, read());
+		if (required && example === undefined && parameter.in !== 'path' && input.value === initial)
+			request.placeholders.push(`the value of ${parameter.name}`);
+	}
 	return {
 		required,
 		view: labelled(parameter.name, isJsonText ? `${parameter.in}, JSON` : parameter.in, input),
-		apply: (request) => read() !== undefined && parameterApply(request, parameter, read()),
+		apply,
 	};
 }
 
@@ -295,6 +302,18 @@ function mediaBody(root, media, example) {
 	return { view: labelled('File', type, input), type, read: () => ({ file: read() }) };
 }
 
+// Returns what a caller must replace in a body: a file that has not been chosen, and guessed values until the body is edited.
+function placeholdersOf(body, initial, example) {
+	const lacksFile = [body, ...list(body.parts)].some(({ file }) => file === NO_FILE);
+	const guessed = jsonText(body) === initial ? list(example?.guessed) : [];
+	return [
+		...(lacksFile ? [NO_FILE.name] : []),
+		...guessed
+			.filter((name) => initial.includes(name)) // a form leaves out its optional fields
+			.map((name) => (name ? `the value of ${name}` : 'the body')),
+	];
+}
+
 // choice() returns a control that selects among the media types and their named examples, or null if there is only one.
 function bodyField(root, { content }) {
 	const options = content.flatMap((media) => {
@@ -311,16 +330,22 @@ function bodyField(root, { content }) {
 	const view = el('div', {});
 	let current;
 	let chosen;
+	let initial; // the body before any edit, as JSON
 	function use(i) {
 		chosen = i;
 		current = mediaBody(root, options[i].media, options[i].example);
+		initial = jsonText(current.read());
 		show(view, current.view);
 	}
 	use(0);
 	return {
 		view,
 		required: true,
-		apply: (request) => bodySet(request, current.type, current.read()),
+		apply: (request) => {
+			const body = current.read();
+			bodySet(request, current.type, body);
+			request.placeholders.push(...placeholdersOf(body, initial, options[chosen].example));
+		},
 		choice: () =>
 			options.length > 1
 				? select(

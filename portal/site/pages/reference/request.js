@@ -8,7 +8,7 @@ import { consoleOf } from './console.js';
 import { chosenWay, credentialSwitch, isFromPortal } from './credentials.js';
 import { operationFields } from './inputs.js';
 import { requestOf } from './message.js';
-import { LANGUAGES, withComment } from './samples.js';
+import { LANGUAGES, programOf, withComment } from './samples.js';
 
 const NOUNS = { apiKey: 'API key', token: 'access token' };
 
@@ -42,7 +42,7 @@ function sampleOf(context, operation, fields, secrets) {
 	return [...secrets].reduce(
 		(code, [kind, { expires }]) =>
 			withComment(language, `This ${NOUNS[kind]} expires on ${moment(expires)}.`, code),
-		LANGUAGES[language](request),
+		programOf(language, request),
 	);
 }
 
@@ -150,7 +150,7 @@ export function requestView(context, operation, details) {
 			.forgetRevoked()
 			.then(readSecrets)
 			.catch(() => new Map());
-		showSample(secrets);
+		if (secrets.size > 0) showSample(secrets);
 		return sampleOf(context, operation, fields, secrets);
 	}
 	const languages = tabs(

@@ -33,6 +33,8 @@ function pathField(base, template) {
 		const [, rest, query] = escapeTarget(input.value.trim()).match(/^\/?([^?]*)(?:\?(.*))?$/);
 		const path = `/${rest}`;
 		request.path = `${path}/`.startsWith(`${base}/`) ? path.slice(base.length) : path;
+		for (const name of template.match(/\{[^}]*\}/g) ?? [])
+			if (input.value.includes(name)) request.placeholders.push(`${name} in the path`);
 		if (query !== undefined) request.query.push(query);
 	}
 	return { required: true, view: labelled('Path', 'with an optional query', input), apply };

@@ -1,7 +1,7 @@
 // A request of message.js as a program in four languages.
 import { parseJson } from '../json.js';
 import { isJson } from './document.js';
-import { headerOf, urlOf } from './message.js';
+import { headerOf, replacementText, urlOf } from './message.js';
 
 const SELF_SIGNED = 'the certificate is self-signed';
 
@@ -58,10 +58,13 @@ function curl(request) {
 	const [url, secret] = urlOf(request);
 	const verb = method === 'HEAD' ? ' -I' : method === 'GET' && !body ? '' : ` -X ${method}`;
 	const globbing = /[[\]]/.test(url) ? ' -g' : ''; // otherwise brackets would be a range
-	const header = ([name, value]) =>
-		value.variable
-			? `-H "${name.replace(/[$`"\\!]/g, '')}: ${value.prefix}$${value.variable}"`
-			: `-H ${shellQuote(`${name}: ${value}`)}`;
+	function header([name, value]) {
+		const text = `${name}: ${value.prefix ?? value}`;
+		if (!value.variable) return `-H ${shellQuote(text)}`;
+		return /[$`"\\!]/.test(text)
+			? `-H ${shellQuote(text)}"$${value.variable}"`
+			: `-H "${text}$${value.variable}"`;
+	}
 	return [
 		`curl${insecure ? ' -k' : ''}${globbing}${verb} ${shellQuote(url)}${secret ? `"$${secret}"` : ''}`,
 		hasUsualHeader(basic) && '-u "$API_USER:$API_PASSWORD"',
@@ -279,5 +282,14 @@ function go(request) {
 
 export const LANGUAGES = { curl, Python: python, JavaScript: javascript, Go: go };
 
+// A comment may have names from the document. It keeps only harmless characters, because some shells run a pasted comment.
 export const withComment = (language, comment, code) =>
-	`${['curl', 'Python'].includes(language) ? '#' : '//'} ${comment}\n${code}`;
+	`${['curl', 'Python'].includes(language) ? '#' : '//'} ${comment.replace(/[^\p{L}\p{N} {}[\]*.,:-]/gu, '_')}\n${code}`;
+
+// Returns the request as a program, which begins with a comment if something must be replaced.
+export function programOf(language, request) {
+	const lacksAddress = request.address.startsWith('https://GATEWAY');
+	const text = replacementText([...(lacksAddress ? ['GATEWAY'] : []), ...request.placeholders]);
+	const code = LANGUAGES[language](request);
+	return text ? withComment(language, text, code) : code;
+}
