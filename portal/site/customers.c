@@ -104,7 +104,8 @@ static struct vec owners_search(struct txn *t, const char *text)
 
 		if (str_eq(owner, text))
 			continue;
-		if (strcasestr(owner, text) || (email && strcasestr(email, text)))
+		if (strcasestr(owner, text) || strcasestr(owner_text(scratch, owner), text) ||
+			(email && strcasestr(email, text)))
 			vec_add(t->arena, &found, owner);
 	}
 	return found;

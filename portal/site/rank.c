@@ -186,14 +186,25 @@ int rank_api(const struct rank_query *q, const struct entry *e)
 	return sum;
 }
 
+/* Returns a path without the API's base path. Any other text is unchanged. */
+static const char *path_below_base(const struct entry *e, const char *path)
+{
+	const bool has_base = str_starts(path, e->context) && path[strlen(e->context)] == '/';
+
+	return has_base ? path + strlen(e->context) : path;
+}
+
 /* Returns whether a concrete path such as "/store/products/501" matches the operation's template,
  * with or without the API's base path. */
-static bool template_matches(const struct entry *e, const char *template, const char *path)
+static bool template_matches(const struct entry *e, const char *template, const char *text)
 {
+	const char *path = path_below_base(e, text);
+
 	if (!template || *path != '/')
 		return false;
-	if (str_starts(path, e->context) && path[strlen(e->context)] == '/')
-		path += strlen(e->context);
+	/* A route for all paths would otherwise match every other API's path. */
+	if (path == text && str_starts(template, "/*"))
+		return false;
 	while (*path && (*template == '{' || *template == *path)) {
 		const bool is_parameter = *template == '{';
 
@@ -202,14 +213,16 @@ static bool template_matches(const struct entry *e, const char *template, const 
 		template += is_parameter ? strcspn(template, "/") : 1;
 		path += is_parameter ? strcspn(path, "/") : 1;
 	}
-	return !*template && !*path;
+	return *template == '*' || (!*template && !*path);
 }
 
 /* Scores one word against an operation's summary, method, tags and path. */
 static int word_score(const struct rank_word *w, const struct entry *e, const struct json *o)
 {
 	const char *path = json_get_str(o, "path");
-	const int path_quality = quality_of(path, w);
+	const struct rank_word relative = { .text = path_below_base(e, w->text),
+		.allows_typo = w->allows_typo };
+	const int path_quality = quality_of(path, &relative);
 	int tag_quality = MATCH_NONE;
 	int score = WEIGHT_SUMMARY * quality_of(json_get_str(o, "summary"), w);
 
@@ -223,7 +236,7 @@ static int word_score(const struct rank_word *w, const struct entry *e, const st
 	}
 	if (path_quality != MATCH_NONE)
 		score += WEIGHT_PATH * path_quality +
-			 WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w);
+			 WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), &relative);
 	if (template_matches(e, path, w->text))
 		score += WEIGHT_CALLED_PATH * MATCH_WORD;
 	return score + WEIGHT_TAG * tag_quality;
