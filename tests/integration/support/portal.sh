@@ -68,7 +68,7 @@ run_gateway_with_plans() {
 	mkdir -p "$TMP"/{credentials,usage}
 	cat >"$TMP/conf.yaml" <<-END
 		settings: {limitHeaders: true}
-		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: '$url/oauth2/token',
+		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: '$url/oauth2/token', validateSubscription: true,
 		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$2/keys'}]}, {name: petstorekey, type: apiKey}]
 		policies:
 		$(k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}' | sed 's/^/  /')
