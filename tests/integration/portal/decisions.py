@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import subprocess
 import time
 from typing import Any
@@ -206,7 +207,7 @@ def late_save_undoes_no_restriction(person: Person, api: str) -> None:
     person.click("Save", "button")
     is_refused(person, "visible to the groups")
     assert person.see("Groups", "label").find_element(By.TAG_NAME, "input").get_property("value") == "sales"
-    for option in ("Wait for approval", "Work at once"):
+    for option in ("Wait for approval", "Wait only if"):
         person.click(option, "option")
         person.click("Save", "button")
         person.see("Saved.")
@@ -221,7 +222,11 @@ def late_save_undoes_no_restriction(person: Person, api: str) -> None:
     person.see("It is published")
     person.click("Deprecate", "button")
     person.write("input[type=date]", "01012099")
-    person.confirm()
+    person.hold_requests("/deprecate")
+    person.click("Deprecate", "dialog//button")
+    person.wait_for_held_request()
+    assert ask("sam", "GET", settings)["sunset"] == ""
+    person.release_requests()
     person.see("1 Jan 2099", "dd")
     person.click("Undo the deprecation", "button")
     person.see("It is published")
@@ -284,7 +289,8 @@ def transfer_follows_a_rename_and_splits_the_bill(person: Person, till: Subscrip
     person.wait("a bill for each owner", billed, 0.5)
 
 
-def hold_is_mailed_and_explained(person: Person) -> None:
+def hold_is_mailed_and_explained(person: Person) -> str:
+    """Returns the new API's id."""
     subprocess.run(["kubectl", "delete", "api", "online-store"], check=True)
     subprocess.run(["kubectl", "delete", "--ignore-not-found", "portalapi", "online-store"], check=True)
     person.wait("no API", lambda _: not ask("ann", "GET", f"{SITE}/apis")["apis"], 0.5)
@@ -299,6 +305,143 @@ def hold_is_mailed_and_explained(person: Person) -> None:
     person.tab("Subscriptions")
     person.see(reason, "tr")
     person.picture("hold")
+    return api
+
+
+def cell(person: Person, table: str, name: str, column: str) -> str:
+    return person.see("", f"table[@aria-label='{table}']//{row(name)}/td[@data-column='{column}']").text
+
+
+def requests_are_no_subscribers(person: Person, api: str) -> None:
+    def counts() -> tuple[int, int]:
+        visit(person, "ann", "/publisher")
+        listed = cell(person, "APIs", "Online-Store", "Subscribers")
+        visit(person, "ann", f"/publisher/{api}/subscribers")
+        return int(listed), int(cell(person, "Plans", "free", "Subscribers"))
+
+    listed, planned = counts()
+    waiting, declined = (Subscription("bob", name, api, "free") for name in ("Waiting", "Refused"))
+    declined.decide("block-subscription")
+    assert counts() == (listed, planned)
+    person.click("Change plan", row("Waiting") + "//button")
+    person.see("which still waits for approval", "dialog")
+    person.close_dialogs()
+    waiting.decide("unblock-subscription")
+    assert counts() == (listed + 1, planned + 1)
+    person.tab("Settings")
+    person.click("Wait only if their plan says so", "option")
+    person.click("Save", "button")
+    person.see("Saved.")
+    person.picture("approval-setting")
+
+
+def block_is_mailed_and_offers_no_unsubscribe(person: Person, api: str) -> None:
+    depot = Subscription("bob", "Depot", api, "free")
+    pathlib.Path(os.environ["TMP"], "mails").write_text("")
+    visit(person, "bob", f"/applications/{depot.application}/subscriptions")
+    person.see("Unsubscribe", "button")
+    depot.decide("block-subscription")
+    person.tab("Subscriptions")
+    assert "Unsubscribe" not in person.see("Blocked", "tr").text
+    assert depot.application in mail(person, "bob@example.com", "your subscription is blocked")
+    depot.decide("unblock-subscription")
+    assert depot.application in mail(person, "bob@example.com", "your subscription is unblocked")
+
+
+def team_without_a_member_is_marked(person: Person, api: str) -> None:
+    fields = {"name": "Shared", "owner": "group:team-shop", "contact": "sam@example.com"}
+    application = ask("sam", "POST", f"{STORE}/applications", fields)["applicationId"]
+    ask("sam", "POST", f"{STORE}/subscriptions", {"applicationId": application, "apiId": api})
+    visit(person, "ann", f"/publisher/{api}/subscribers")
+    assert "No member" not in person.see("sam@example.com", row("Shared")).text
+    ask("ann", "POST", f"{SITE}/customers/suspend", {"owner": "sam", "reason": "Has left"})
+    assert "Has left" in mail(person, "sam@example.com", "is suspended")
+    person.tab("Subscribers")
+    assert "sam@" not in person.see("No member gets mail", row("Shared")).text
+    person.picture("team-without-a-member")
+    ask("ann", "POST", f"{SITE}/customers/resume", {"owner": "sam"})
+    visit(person, "ann", "/customers")
+    fill(person, "Name or address", "team team-shop")
+    person.see("team team-shop", "table[not(contains(., 'bob'))]")
+
+
+def second_suspend_keeps_the_first_reason(person: Person) -> None:
+    visit(person, "ann", "/customers")
+    person.click("Suspend", row("cat@") + "//button")
+    person.write("dialog textarea", "Second")
+    ask("sam", "POST", f"{SITE}/customers/suspend", {"owner": "cat", "reason": "First"})
+    person.confirm()
+    is_refused(person, "sam has suspended this owner, and the reason remains", "second-suspend")
+    assert "Second" not in person.see("by sam", row("First")).text
+
+    application = ask("ann", "POST", f"{STORE}/applications", {"name": "Gift"})["applicationId"]
+    person.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    person.go(f"/auth/password?to=/devportal/applications/{application}/settings")
+    person.sign_in()
+    fill(person, "New owner", "cat" + Keys.ENTER)
+    assert "stay valid" not in person.see("refused until a publisher resumes cat", "dialog").text
+    person.picture("transfer-to-a-suspended-person")
+
+
+def last_used_follows_the_calls(person: Person, api: str) -> None:
+    application = Subscription("bob", "Rotating", api, "free").application
+    key = ask("bob", "POST", f"{SITE}/applications/{application}/keys", {})["id"]
+    visit(person, "bob", f"/applications/{application}/keys")
+    assert cell(person, "Keys", "Secret 1", "Last used") == "Not yet"
+    person.tab("Settings")
+    line = {"api": "Online-Store", "version": "v1", "keyId": key, "status": 200, "count": 1}
+    event = {"to": time.strftime("%FT%TZ", time.gmtime()), "usage": [line]}
+    publish("gateway", [("evt.usage.default.online-store", {"ce-subject": "default/online-store"}, event)])
+    person.wait("the call", lambda _: ask("bob", "GET", f"{SITE}/applications/{application}/usage")["keys"], 0.5)
+    person.tab("Keys")
+    person.see("UTC", "td[@data-column='Last used']")
+
+
+def errors_have_no_internal_names(person: Person, api: str) -> None:
+    unknown = "0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa"
+    application = ask("ann", "POST", f"{STORE}/applications", {"name": "Errors"})["applicationId"]
+    subscription = {"applicationId": application, "apiId": api, "throttlingPolicy": "premium"}
+    requests = [
+        ("GET", f"{SITE}/applications/{unknown}"),
+        ("GET", f"{SITE}/apis/{unknown}"),
+        ("GET", f"{PUBLISHER}/apis/{unknown}"),
+        ("DELETE", f"{STORE}/subscriptions/{unknown}"),
+        ("DELETE", f"{SITE}/applications/{application}/keys/{unknown}"),
+        ("POST", f"{STORE}/applications", {"name": ""}),
+        ("POST", f"{STORE}/applications", {"name": "語" * 70}),
+        ("POST", f"{STORE}/subscriptions", subscription),
+        ("POST", f"{STORE}/applications/{application}/api-keys/PRODUCTION/generate", {"apiIds": [api]}),
+        ("POST", f"{SITE}/apis/{api}/deprecate", {"successor": unknown}),
+    ]
+    visit(person, "ann", "/applications")
+    messages = person.driver.execute_async_script(
+        """const [requests, done] = arguments
+        import('/devportal/server.js').then(({ask}) =>
+            Promise.all(requests.map(request => ask(...request).then(() => null, error => error.message)))).then(done)""",
+        requests,
+    )
+    assert all(message and not re.search(r"[0-9a-f]{8}-|bytes|tier|apiId|/api/", message) for message in messages), (
+        messages
+    )
+    assert unknown in request("ann", *requests[0])
+    assert ask("ann", "GET", f"{SITE}/apis/{api}")["state"] == "PUBLISHED"
+
+
+def failed_reads_show_no_old_numbers(person: Person) -> None:
+    folder = pathlib.Path(os.environ["TMP"])
+    person.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(folder)})
+    visit(person, "ann", "/customers")
+    person.click("Download CSV", "a")
+    person.wait("the file", lambda _: any("bob@example.com" in file.read_text() for file in folder.glob("usage-*.csv")))
+    assert "may be missing" not in person.text()
+    person.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    person.click("Download CSV", "a")
+    person.see("You are not signed in", "span[@class='outcome']")
+    person.driver.find_elements(By.TAG_NAME, "option")[1].click()
+    person.see("You are not signed in", "div[not(@class)]/p")
+    assert not person.driver.find_elements(By.TAG_NAME, "table")
+    person.picture("customers-after-the-session")
+    assert all(re.search("status of 4", entry["message"]) for entry in person.driver.get_log("browser"))
 
 
 def story(person: Person) -> None:
@@ -315,7 +458,14 @@ def story(person: Person) -> None:
     late_save_undoes_no_restriction(person, api)
     customer_sees_a_staff_plan_and_missing_scopes(person, api, till)
     transfer_follows_a_rename_and_splits_the_bill(person, till)
-    hold_is_mailed_and_explained(person)
+    api = hold_is_mailed_and_explained(person)
+    requests_are_no_subscribers(person, api)
+    block_is_mailed_and_offers_no_unsubscribe(person, api)
+    team_without_a_member_is_marked(person, api)
+    second_suspend_keeps_the_first_reason(person)
+    last_used_follows_the_calls(person, api)
+    errors_have_no_internal_names(person, api)
+    failed_reads_show_no_old_numbers(person)
 
 
 if __name__ == "__main__":

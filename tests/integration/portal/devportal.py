@@ -183,6 +183,25 @@ class Person:
             lambda driver: driver.find_elements(By.CSS_SELECTOR, css), css
         )[0].send_keys(text)
 
+    def hold_requests(self, part: str) -> None:
+        """Delays the page's requests whose URL has that part, until release_requests."""
+        self.driver.execute_script(
+            """const [part] = arguments, send = window.fetch, {promise, resolve} = Promise.withResolvers()
+            window.isHeld = false
+            window.release = () => { window.fetch = send; resolve() }
+            window.fetch = async (url, options) => {
+                if (url.includes(part)) { window.isHeld = true; await promise }
+                return send(url, options)
+            }""",
+            part,
+        )
+
+    def wait_for_held_request(self) -> None:
+        self.wait("the held request", lambda driver: driver.execute_script("return window.isHeld"))
+
+    def release_requests(self) -> None:
+        self.driver.execute_script("window.release()")
+
     def sign_in(self) -> None:
         self.see("Password", "label")
         self.write("input[name=user]", "admin")
@@ -329,9 +348,7 @@ def find(person: Person) -> None:
 def days_read(person: Person) -> list[int]:
     """Loads an application's keys again, and returns the periods of the page's usage reports."""
     person.driver.refresh()
-    person.tab("Usage")
-    person.see("Usage", "section[not(contains(., 'Loading'))]")
-    person.tab("Keys")
+    person.see("Last used", "table")
     urls = person.driver.execute_script("return performance.getEntriesByType('resource').map(entry => entry.name)")
     return [int(url.rsplit("=", 1)[1]) for url in urls if "/usage?days=" in url]
 
@@ -363,6 +380,7 @@ def idle_key_extends_the_report(person: Person) -> None:
     person.tab("Usage")
     person.click("7 days", "option")
     person.see("The statistics reach back only to")
+    person.tab("Keys")
     subprocess.run([sys.executable, "-B", "tests/integration/portal/bills.py", "days", application, "25"], check=True)
     backdate(0)
     assert days_read(person) == [7]

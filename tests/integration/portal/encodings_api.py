@@ -11,7 +11,13 @@ import sys
 RANDOM = random.Random(int(os.environ.get("SEED") or 1))
 SHAPES = ("text", "list", "object")
 # No style can escape its own separators, a gateway refuses some characters in a path, and a header is ASCII.
-CHARACTERS = {"path": "ab &+?#'é", "header": "ab&+%/'\"", "query": "ab&=+%/?#'\"é", "form": "ab&=+%/@<'\"é"}
+CHARACTERS = {
+    "path": "ab &+?#'é",
+    "header": "ab&+%/'\"",
+    "query": "ab&=+%/?#'\"é",
+    "form": "ab&=+%/@<'\"é",
+    "cookie": "ab;=$!'\"é",
+}
 QUERY_STYLES = [
     *(("form", explode, shape) for explode in (True, False) for shape in SHAPES),
     *((style, False, shape) for style in ("spaceDelimited", "pipeDelimited") for shape in ("list", "object")),
@@ -68,6 +74,28 @@ def body_of(media_type: str, styles: list[tuple[str, bool, str]]) -> dict:
     return {"required": True, "content": {media_type: {"schema": schema, "encoding": encoding}}}
 
 
+def bounded_schema(depth: int = 0) -> dict:
+    """Returns a schema without an example, whose random bounds some value obeys."""
+    low, count, step = RANDOM.randrange(-50, 50), RANDOM.randrange(4), RANDOM.choice((3, 10, 0.25))
+    kinds = [
+        {"type": "string", "minLength": RANDOM.randrange(7, 40)},
+        {"type": "string", "maxLength": RANDOM.randrange(1, 6)},
+        {"type": "integer", "exclusiveMaximum": low},
+        {"type": "integer", "exclusiveMinimum": low, "maximum": low + 3},
+        {"type": "number", "exclusiveMinimum": low, "exclusiveMaximum": low + 1},
+        {"type": "number", RANDOM.choice(("minimum", "maximum")): low, "multipleOf": step},
+        {"enum": ["a", "b", "c"]},
+    ]
+    if depth < 2:
+        items = bounded_schema(2)
+        members = {name: bounded_schema(depth + 1) for name in "abc"}
+        kinds += [
+            {"type": "array", "items": items, "minItems": count, "maxItems": count, "uniqueItems": True},
+            {"type": "object", "properties": members, "required": ["c"], "maxProperties": count + 1},
+        ]
+    return RANDOM.choice(kinds)
+
+
 def generated_paths() -> dict:
     def both(style: str) -> list[tuple[str, bool, str]]:
         return [(style, explode, shape) for explode in (True, False) for shape in SHAPES]
@@ -75,7 +103,16 @@ def generated_paths() -> dict:
     usual = [("", False, shape) for shape in SHAPES]
     as_json = [("json", False, shape) for shape in SHAPES]
     forms = [*QUERY_STYLES, *usual, ("", False, "objects")]
+    bounded = {"type": "object", "properties": {f"b{i}": bounded_schema() for i in range(60)}}
+    statuses = {"type": "array", "items": {"enum": ["open", "late", "paid"]}, "const": ["open", "paid"]}
     paths = {
+        "/cookie": {"get": {"parameters": parameters_of("cookie", [("", False, "text"), ("form", False, "list")])}},
+        "/bounds": {
+            "post": {
+                "parameters": [{"name": "status", "in": "query", "required": True, "schema": statuses}],
+                "requestBody": {"required": True, "content": {"application/json": {"schema": bounded}}},
+            }
+        },
         "/query": {"get": {"parameters": parameters_of("query", QUERY_STYLES + usual + as_json)}},
         "/header": {"get": {"parameters": parameters_of("header", both("simple") + usual + as_json)}},
         "/form": {"post": {"requestBody": body_of(FORM, forms)}},
@@ -95,6 +132,7 @@ def document(backend: str) -> dict:
     def required(name: str, place: str) -> list[dict]:
         return [{"name": name, "in": place, "required": True, "schema": {"type": "string"}}]
 
+    code = {"properties": {"iata": {"type": "string", "pattern": "^[A-Z]{3}$"}}}
     note = {"content": {"application/json": {"example": {"text": "Call back"}}}}
     paths = {
         "/old": {"get": {"summary": "List the old way", "deprecated": True}},
@@ -102,6 +140,10 @@ def document(backend: str) -> dict:
         "/list": {"get": {"summary": "List all"}},
         "/k/{key}": {"get": {"summary": "Read a value", "parameters": required("key", "path")}},
         "/notes": {"post": {"summary": "Add a note", "requestBody": note}},
+        "/denied": {"post": {"summary": "Pay once"}},
+        "/codes": {
+            "post": {"summary": "Add a code", "requestBody": {"content": {"application/json": {"schema": code}}}}
+        },
         "/large": {"get": {"summary": "Download everything"}},
     }
     return {

@@ -5,12 +5,13 @@ import email.policy
 import http.server
 import json
 import os
+import subprocess
 import sys
 import threading
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from clients import LANGUAGES, WORK, execute
-from devportal import ADDRESS, CONSOLE, Person, run
+from devportal import ADDRESS, CONSOLE, PORTAL, RESULT, Person, curl, run
 from encodings_api import generated_paths
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
@@ -44,12 +45,14 @@ class Backend(http.server.BaseHTTPRequestHandler):
         headers = {
             name.lower(): value
             for name, value in self.headers.items()
-            if name.lower() in ("accept", "content-type", "x-tenant") or name[1:].isdigit()
+            if name.lower() in ("accept", "content-type", "x-tenant", "cookie") or name[1:].isdigit()
         }
         is_multipart = headers.get("content-type", "").startswith("multipart/")
         body = parts_of(headers.pop("content-type"), data) if is_multipart else data
+        if data and headers.get("content-type") == "application/json":
+            body = json.loads(data)  # each language has its own white space
         received.append(Request(self.path, headers, body))
-        self.send_response(200)
+        self.send_response(401 if self.path == "/denied" else 200)
         self.end_headers()
         self.wfile.write(b"x" * 300_000 if self.path == "/large" else b"accepted")
 
@@ -160,13 +163,36 @@ def operations_send_what_is_shown(person: Person) -> None:
     replace(person, ".console textarea", "")
     assert send_both_ways(person) == Request("/notes", ACCEPT, b"")
 
-    open_console(person, "Read a value")
+    open_console(person, "Pay once")
+    person.write("textarea[name=headers]", "Accept: text/csv")
+    assert "401" in press_send(person) and len(received) == 1, received
+
+    open_console(person, "Add a code")
+    assert person.copy(ADDRESS).startswith("# Replace the value of iata first.\n")
+    replace(person, ".console textarea", '{"iata": "LHR"}')
+    assert person.copy(ADDRESS).startswith("curl")
+
+    person.open("Read a value")
+    assert "# Replace {key} in the path first.\n" in person.copy(SAMPLE + "/header")
+    person.picture("sample-with-a-placeholder")
+    person.click("Try it", "button")
     person.write(".console input:invalid", "colour")
     assert send_both_ways(person).target == "/k/colour"
 
     open_console(person, "Download everything")
     response = press_send(person)
     assert "more than the 256 kB" in response and "down" not in response, response
+
+
+def enter_waits_for_the_present_search(person: Person) -> None:
+    person.go("/devportal/?q=note")
+    person.see("Add a note", RESULT)
+    person.hold_requests("q=invoices")
+    replace(person, "input[type=search]", "invoices" + Keys.ENTER)
+    person.wait_for_held_request()
+    assert person.driver.current_url.endswith("?q=note")
+    person.release_requests()
+    person.see("Routes", "h2")
 
 
 def route_is_found_and_sent_as_typed(person: Person) -> None:
@@ -176,7 +202,10 @@ def route_is_found_and_sent_as_typed(person: Person) -> None:
     person.write("input[type=search]", "invoices")
     person.see("1 operation in 1 API")
     person.picture("found-route")
-    person.click("/invoices/*", "ul[@class='results']//a")
+    for path in ("/shop/invoices", "/shop/invoices/17"):
+        person.go(f"/devportal/?q={path}")
+        person.see("/invoices/*", RESULT)
+    enter_waits_for_the_present_search(person)
     person.see("Requests from this page are sent as")
     person.click("Try it at /invoices/*", "button")
     target = "/invoices/a%20b?flag&x=a%20b&z=%FF&t[]=1+2"
@@ -187,16 +216,125 @@ def route_is_found_and_sent_as_typed(person: Person) -> None:
 
 def revoked_token_is_replaced(person: Person) -> None:
     command = person.copy(ADDRESS)
-    person.driver.execute_async_script("""
-        import('/devportal/server.js').then(async ({ask, get, portal}) => {
-            const id = localStorage.getItem(`application-for-${location.pathname.split('/')[3]}`)
-            const path = portal(`/applications/${id}`)
-            const secret = (await get(path)).keys.find(({kind}) => kind === 'secret')
-            await ask('DELETE', `${path}/keys/${secret.id}`)
-            await ask('POST', `${path}/keys`, {})
-        }).then(arguments[0])""")
+    secret = next(key for key in keys_of(person) if key["kind"] == "secret")
+    key_revoke(person, secret)
+    application_ask(person, "({ask}, path) => ask('POST', `${path}/keys`, {})")
     person.wait("the revocation", lambda _: "900901" in execute("sh", "-c", command), 0.5)
+    assert execute("sh", "-c", person.copy(ADDRESS)) == "accepted"
     send_both_ways(person)
+
+
+def application_ask(person: Person, script: str) -> Any:
+    """Runs a function of ({ask, get}, path), where path is that of the page's application."""
+    return person.driver.execute_async_script(f"""
+        import('/devportal/server.js').then(server => {{
+            const id = localStorage.getItem(`application-for-${{location.pathname.split('/')[3]}}`)
+            return ({script})(server, server.portal(`/applications/${{id}}`))
+        }}).then(arguments[0])""")
+
+
+def keys_of(person: Person) -> list[dict]:
+    return application_ask(person, "async ({get}, path) => (await get(path)).keys")
+
+
+def key_revoke(person: Person, key: dict) -> None:
+    application_ask(person, f"({{ask}}, path) => ask('DELETE', `${{path}}/keys/{key['id']}`)")
+
+
+def revoked_key_is_not_copied(person: Person) -> None:
+    command = person.copy(SAMPLE + "/header")
+    for key in keys_of(person)[1:]:
+        key_revoke(person, key)
+    person.wait("the revocation", lambda _: "900901" in execute("sh", "-c", command), 0.5)
+    assert execute("sh", "-c", person.copy(SAMPLE + "/header")) == "accepted"
+
+
+def asks_before_leaving(person: Person) -> bool:
+    return person.driver.execute_script("return !dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+
+
+def back_keeps_the_key(person: Person, within: str) -> str:
+    """Begins in a dialog with a new key, and returns the text of its Copy button."""
+    text, address = person.copy(within), person.driver.current_url
+    person.driver.back()
+    person.wait("the previous page", lambda driver: driver.current_url != address)
+    assert person.copy(within) == text and asks_before_leaving(person)
+    stored = person.driver.execute_script("return JSON.stringify([history.state, localStorage, sessionStorage])")
+    assert text[-30:] not in stored
+    person.click("Done", "button")
+    person.wait("no dialog", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
+    assert not asks_before_leaving(person)
+    person.driver.forward()
+    return text
+
+
+def cancel_creates_no_key_or_shows_it(person: Person) -> None:
+    person.click("First", "section[@aria-label='Your access']//a")
+    person.tab("Keys")
+    for request in ("token-service", "generate"):
+        person.click("Add a key", "button")
+        person.write("input[placeholder='Where it is used']", f"Slow {request}")
+        person.hold_requests(request)
+        person.click("Create the key", "button")
+        person.wait_for_held_request()
+        person.see("Cancel", "button").click()
+        person.wait("no dialog", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
+        assert asks_before_leaving(person)
+        person.release_requests()
+    person.see("already being created when you closed the dialog", "dialog")
+    person.picture("late-key")
+    key = person.copy("dialog//dl")
+    person.click("Done", "button")
+    assert "Slow token-service" not in person.see(f"Slow generate …{key[-4:]}", "table").text
+
+
+def switching_creates_nothing(person: Person) -> None:
+    before = keys_of(person)
+    person.open_key_form()
+    person.click("Client secret", "dialog//label")
+    person.submit_key_form("Second")
+    person.click("Done", "button")
+
+    def switch(name: str) -> list[dict]:
+        person.open_key_form()
+        person.click(name, "dialog//option")
+        if name == "Second":
+            person.picture("switch-application")
+        person.click("Use this application", "button")
+        person.wait("no dialog", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
+        person.see(f"are sent as {name}.")
+        return keys_of(person)
+
+    assert switch("First") == before
+    assert [key["kind"] for key in switch("Second")] == ["secret"]
+    assert switch("First") == before
+
+
+def key_for_agents_survives_back(person: Person) -> None:
+    patch = [{"op": "add", "path": "/spec/operations/0/tool", "value": "first"}]
+    subprocess.run(
+        ["kubectl", "patch", "portalapi", "online-store", "--type=json", "-p", json.dumps(patch)], check=True
+    )
+    api = json.loads(curl(f"{PORTAL}/api/portal/v1/apis"))["apis"][0]["id"]
+    person.wait("the tool", lambda _: '"tool"' in curl(f"{PORTAL}/api/portal/v1/apis/{api}"))
+    person.go("/devportal/")
+    person.click("Shop", "h2/a")
+    person.see("are sent as")
+    person.click("Fill in a new API key", "button")
+    person.see("is not shown again", "dialog")
+    person.picture("key-for-agents")
+    assert "key: ey" in back_keeps_the_key(person, "dialog")
+
+
+def secrets(person: Person) -> None:
+    begin(person, "First")
+    back_keeps_the_key(person, "dialog//dl")
+    person.open("List all")
+    person.click("Insert a short-lived", "label")
+    revoked_key_is_not_copied(person)
+    switching_creates_nothing(person)
+    cancel_creates_no_key_or_shows_it(person)
+    key_for_agents_survives_back(person)
 
 
 def console(person: Person) -> None:

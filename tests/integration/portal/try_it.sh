@@ -42,5 +42,6 @@ browser() { PASSWORD=$(admin_password) timeout "$(patience_for 900)" python3 -B 
 
 test_each_encoding_passes_the_validation_from_the_page_and_from_its_copies() { browser encodings; }
 test_console_sends_what_it_shows_and_reports_what_happened() { browser console; }
+test_new_key_is_never_lost_and_none_is_made_unasked() { browser secrets; }
 
 run_tests

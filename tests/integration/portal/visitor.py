@@ -1,6 +1,7 @@
 """A visitor reads the reference and the company's pages. visitor.sh runs it."""
 
 import json
+import os
 import pathlib
 import shlex
 import subprocess
@@ -431,6 +432,25 @@ def read_brand(person: Person) -> None:
     assert any("sandboxed" in entry["message"] for entry in person.driver.get_log("browser"))
 
 
+def wide_logo_leaves_room_for_the_menu(person: Person) -> None:
+    logo = '<svg xmlns="http://www.w3.org/2000/svg" width="240" height="40"><rect width="240" height="40" fill="teal"/></svg>'
+    patch = json.dumps({"data": {"logo.svg": logo, "name": "Reederei Nordlicht"}})
+    subprocess.run(["kubectl", "patch", "configmap", "portal-brand", "-n", "wso2", "-p", patch], check=True)
+    person.wait("the logo", lambda _: "Nordlicht" in curl(f"{PORTAL}/api/portal/v1/brand"))
+    person.go("/auth/login?to=/devportal/")
+    person.sign_in()
+    person.click("admin", "header//summary")
+    person.wait(
+        "the logo",
+        lambda driver: driver.execute_script("return document.querySelector('header img')?.naturalWidth == 240"),
+    )
+    for width in (320, 360, 390, 430, 770):
+        person.resize(width, 500)
+        menu = person.see("Sign out", "details/div").rect
+        assert menu["x"] >= 0 and menu["x"] + menu["width"] <= width, (width, menu)
+        person.driver.save_screenshot(str(pathlib.Path(os.environ["SHOTS"], f"wide-logo-{width}.png")))
+
+
 def visitor(person: Person) -> None:
     document = yaml.safe_load((pathlib.Path(__file__).parent / "data/ferry.yaml").read_text(encoding="utf-8"))
     publish(person, "ferry", document, category="Travel")
@@ -458,6 +478,7 @@ def visitor(person: Person) -> None:
         read_large_integers,
         read_optional_field,
         read_brand,
+        wide_logo_leaves_room_for_the_menu,
     ):
         step(person)
 

@@ -12,6 +12,8 @@ start_pages "$front"
 trap 'kill "$nginx_pid"; rm -rf "$TMP"' EXIT
 
 export TMP PORTAL=https://127.0.0.1:$front SHOTS=${SHOTS:-$bin/../screenshots}
+PASSWORD=$(admin_password)
+export PASSWORD
 mkdir -p "$SHOTS"
 
 test_visitor_reads_the_reference_and_hostile_texts_stay_inert() { timeout "$(patience_for 400)" python3 -B tests/integration/portal/visitor.py; }
