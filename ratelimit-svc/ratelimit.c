@@ -22,7 +22,7 @@ static bool is_keeper(const struct world *w, const struct vec *all)
 }
 
 /* The keeper's status changes with the edit of any object, so depending on it would reconcile all
- * claimants of its alias each time. Its name and list are in KEEPER_CONFIG_MAP instead. */
+ * claimants of its alias each time. KEEPER_CONFIG_MAP stands in for it. */
 static void rival_need(
 	const struct world *w, const struct vec *all, const char *name, struct needs *n)
 {
@@ -60,6 +60,18 @@ void ratelimit_needs(const struct world *w, struct needs *n)
 		rival_need(w, &all, self->lost_to->object.policy.name, n);
 }
 
+/* Returns whether an object has lost its alias to the keeper, which lasts only while both are in
+ * the same list. */
+static bool keeper_has_rivals(const struct vec *all)
+{
+	const struct live *keeper = live_keeper(all);
+
+	vec_foreach (const struct live *, l, all)
+		if (l->lost_to == keeper)
+			return true;
+	return false;
+}
+
 static void apply(
 	struct plan *p, const char *map, const struct vec *all, const char *key, const char *text)
 {
@@ -69,7 +81,7 @@ static void apply(
 		map);
 
 	json_set_str(p->arena, json_sub(p->arena, body, "data"), key, text);
-	if (str_eq(map, KEEPER_CONFIG_MAP))
+	if (str_eq(map, KEEPER_CONFIG_MAP) && keeper_has_rivals(all))
 		json_set_str(p->arena, json_sub(p->arena, body, "data"), "list",
 			policy_list_key(live_keeper(all)->object.list));
 	if (str_eq(map, POLICIES_CONFIG_MAP))
