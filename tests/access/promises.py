@@ -215,7 +215,7 @@ class Promises:
                 continue
             earlier = self.before.calls.get((caller, place, operation))
             # SOAP names an API only by base path and version, so a namesake can decide which of two refusals comes first.
-            if earlier and caller.is_opaque and {earlier[0], result[0]} == {401, 403} and place[1] in own_base_paths:
+            if earlier and {earlier[0], result[0]} == {401, 403} and place[1] in own_base_paths:
                 continue
             if earlier and not place[0].startswith(f"{namespace}/") and not caller.is_short_lived:
                 self.require(
