@@ -44,15 +44,13 @@ export const issueApiKey = async (application, seconds, apiIds, type = 'PRODUCTI
 		})
 	).apikey;
 
-// Returns a token with all scopes of the API that the application may have.
-export const issueToken = async (application, api, seconds) =>
-	(
-		await ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {
-			validityPeriod: seconds,
-			scopes: scopesOf(api),
-			apiIds: [api.id],
-		})
-	).accessToken;
+// Returns {accessToken, validityTime} for a token with all scopes of the API that the application may have. It expires earlier than requested if the newest secret does.
+export const issueToken = (application, api, seconds) =>
+	ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {
+		validityPeriod: seconds,
+		scopes: scopesOf(api),
+		apiIds: [api.id],
+	});
 
 // Creates a key, and returns {days, apiKey} or {days, clientId, secret}. With 0 days, the key never expires.
 export async function createKey(application, { kind, days, keyType = 'PRODUCTION', name, apiIds }) {
@@ -131,6 +129,6 @@ export class Credentials extends EventTarget {
 		const { id } = this.application;
 		return kind === 'apiKey'
 			? issueApiKey(id, CONSOLE_S, [this.#api.id])
-			: issueToken(id, this.#api, CONSOLE_S);
+			: issueToken(id, this.#api, CONSOLE_S).then(({ accessToken }) => accessToken);
 	}
 }

@@ -99,10 +99,10 @@ function configurationView(api, tools, credentials) {
 					? 'A token needs a client secret. Add one on the page of the application.'
 					: 'Press “Get a key” first.',
 			);
-		const secret =
-			server.kind === 'token'
-				? await issueToken(application.id, api, days * DAY_S)
-				: await issueApiKey(application.id, days * DAY_S, [api.id]);
+		const seconds = days * DAY_S;
+		const token =
+			server.kind === 'token' ? await issueToken(application.id, api, seconds) : null;
+		const secret = token?.accessToken ?? (await issueApiKey(application.id, seconds, [api.id]));
 		return {
 			hasNewKey: true,
 			content: [
@@ -111,7 +111,7 @@ function configurationView(api, tools, credentials) {
 					'p',
 					{},
 					el('strong', {}, `Copy it now: the ${noun} is not shown again.`),
-					` It expires on ${day(now() + days * DAY_S)}. To end it earlier, revoke ${server.kind === 'token' ? 'all production secrets' : 'it'} on the page of the application.`,
+					` It expires on ${day(now() + (token?.validityTime ?? seconds))}. To end it earlier, revoke ${token ? 'the production secret that is now the newest' : 'it'} on the page of the application.`,
 				),
 				clients(api, serverOf(api, tools, secret)),
 			],
