@@ -99,6 +99,22 @@ void arena_reset(struct arena *a)
 	a->used = 0;
 }
 
+/* Begins a block with room for `want` bytes. It is not inlined, so that arena_alloc needs no stack
+ * frame when its block has room. */
+__attribute__((noinline)) static void *block_begin(struct arena *a, size_t want)
+{
+	size_t grown = a->blocks ? a->blocks->size * 2 : FIRST_BLOCK;
+	struct block *b;
+
+	if (grown > LARGEST_BLOCK)
+		grown = LARGEST_BLOCK;
+	b = block_new(want > grown ? want : grown);
+	b->next = a->blocks;
+	b->used = want;
+	a->blocks = b;
+	return b->data;
+}
+
 void *arena_alloc(struct arena *a, size_t size)
 {
 	const size_t align = alignof(max_align_t);
@@ -108,16 +124,9 @@ void *arena_alloc(struct arena *a, size_t size)
 	if (size > SIZE_MAX - align)
 		abort();
 	want = (size + align - 1) / align * align;
-	if (!b || b->size - b->used < want) {
-		size_t grown = b ? b->size * 2 : FIRST_BLOCK;
-
-		if (grown > LARGEST_BLOCK)
-			grown = LARGEST_BLOCK;
-		b = block_new(want > grown ? want : grown);
-		b->next = a->blocks;
-		a->blocks = b;
-	}
 	a->used += want;
+	if (!b || b->size - b->used < want)
+		return block_begin(a, want);
 	b->used += want;
 	return (char *)b->data + b->used - want;
 }
