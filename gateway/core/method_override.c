@@ -36,12 +36,24 @@ static void headers_search(const struct decision *d, struct overrides *to)
 			override_add(headers.at[i].value, to);
 }
 
+/* Returns whether the query contains the word "method", or an escape that could hide it. */
+static bool query_may_name_method(struct span query)
+{
+	for (size_t i = 0; i < query.n; i++)
+		if (query.at[i] == '%' ||
+			((query.at[i] | 0x20) == 'm' &&
+				span_starts_nocase(span_from(query, i), "method")))
+			return true;
+	return false;
+}
+
 /* Returns false if the query has too many parameters to be searched. */
 static bool query_search(const struct decision *d, struct overrides *to)
 {
 	struct pairs query;
 
-	if (d->target.query.n == 0)
+	/* Most queries need no parsing. A short one cannot have too many parameters. */
+	if (d->target.query.n <= PAIRS_MAX && !query_may_name_method(d->target.query))
 		return true;
 	if (!pairs_parse(d->a, span_from(d->target.query, 1), ESCAPING_FORM, &query))
 		return false;

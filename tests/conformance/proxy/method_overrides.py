@@ -15,7 +15,7 @@ from support.world import running, users
 
 ALL = {"path": "/*", "open": True}
 HEADERS = "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override", "X_HTTP_Method_Override"
-PARAMETERS = "_method", ".method", "%5Fmethod", "_METHOD", "_method[]", "a=1;_method"
+PARAMETERS = "_method", ".method", "%5Fmethod", "_m%65thod", "_METHOD", "_method[]", "a=1;_method"
 
 
 def staff(world, **claims):
