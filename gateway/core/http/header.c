@@ -1,7 +1,6 @@
 #include "gateway/core/http/header.h"
 
 #include <ctype.h>
-#include <stdint.h>
 
 #include "lib/base/attr.h"
 
@@ -97,8 +96,10 @@ bool header_overrides_method(struct span name)
 	static const struct span names[] = { { NAME("x-http-method") },
 		{ NAME("x-http-method-override") }, { NAME("x-method-override") } };
 
+	/* This runs for every header. Unrolled, it compares the length with constants. */
+#pragma GCC unroll 4
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (header_names_match(name, names[i]))
+		if (names[i].n == name.n && header_names_match(name, names[i]))
 			return true;
 	return false;
 }
@@ -137,9 +138,15 @@ enum identity_family header_identity_family(struct span name)
 /* Returns whether the character is a letter, a digit, "-" or "_". */
 static bool character_is_usual(unsigned char c)
 {
-	static const uint64_t bits[256 / 64] = { 0x03ff200000000000, 0x07fffffe87fffffe };
+	__extension__ static const bool is_usual[256] = {
+		['0' ... '9'] = true,
+		['A' ... 'Z'] = true,
+		['a' ... 'z'] = true,
+		['-'] = true,
+		['_'] = true,
+	};
 
-	return bits[c / 64] >> c % 64 & 1;
+	return is_usual[c];
 }
 
 bool header_name_is_valid(struct span name)
