@@ -305,6 +305,26 @@ static const struct {
 	{ request_choose_location, false },
 };
 
+/* Runs the remaining steps, and returns the first result other than NGX_OK. */
+static ngx_int_t steps_run(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
+{
+	const size_t first = ctx->step;
+
+	/* Unrolled, the loop calls each step directly. */
+#pragma GCC unroll 16
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		if (i < first || (steps[i].needs_hooks && !(feature_is_on(m, FEATURE_HOOKS) &&
+								  ctx->verdict.operation)))
+			continue;
+		ctx->step = i;
+		const ngx_int_t rc = steps[i].run(r, m, ctx);
+
+		if (rc != NGX_OK)
+			return rc;
+	}
+	return NGX_OK;
+}
+
 /* A refusal is sent in any case, but late: that slows a client which waits for it. It is sent at
  * once if the client's address has no room for another waiting request. */
 static void refusal_delay(struct ctx *ctx)
@@ -325,16 +345,11 @@ ngx_int_t request_access(ngx_http_request_t *r)
 		return call_answer(ctx) ? NGX_DECLINED : NGX_HTTP_CLOSE;
 	if (ctx->is_waiting)
 		return NGX_AGAIN;
-	while (ctx->step < ARRAY_LEN(steps)) {
-		ngx_int_t rc = NGX_OK;
+	const ngx_int_t rc = steps_run(r, m, ctx);
 
-		if (!steps[ctx->step].needs_hooks ||
-			(feature_is_on(m, FEATURE_HOOKS) && ctx->verdict.operation))
-			rc = steps[ctx->step].run(r, m, ctx);
-		if (rc != NGX_OK && rc != NGX_DECLINED)
-			return rc;
-		ctx->step = rc == NGX_OK ? ctx->step + 1 : ARRAY_LEN(steps);
-	}
+	if (rc != NGX_OK && rc != NGX_DECLINED)
+		return rc;
+	ctx->step = ARRAY_LEN(steps);
 	if (!ctx->target && !call_answer(ctx))
 		return NGX_HTTP_CLOSE;
 	if (refusals[ctx->verdict.refusal].status / 100 == 4)
