@@ -124,8 +124,7 @@ bool denylist_add_keys(struct txn *t, const struct application *app, const struc
 	vec_foreach (const struct long_key *, k, keys) {
 		const struct family f = family_of(k->id);
 
-		/* Keys of earlier releases share their families. During an upgrade, another replica
-		 * may still be issuing keys in family 0. */
+		/* Keys of earlier releases share their families, such as family 0. */
 		if (f.number == 0 || next_used_number(app, f) == f.number)
 			marks_merge(t->arena, &own, (struct mark){ k->id, 1, k->expires_s });
 		else

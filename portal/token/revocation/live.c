@@ -220,7 +220,6 @@ static void lines_add(struct builder *b, const struct vec *shared)
 	struct draft *d = &b->draft;
 	const struct portal *p = d->t->portal;
 
-	str_add(&d->text, LIVE_BINDINGS_KNOWN "\n");
 	vec_foreach (const struct mark *, m, shared)
 		if (!expiry_has_passed_everywhere(m->expires_s, d->t->now_s))
 			str_addf(&d->text, "%s\n", m->id);

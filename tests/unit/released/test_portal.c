@@ -207,6 +207,14 @@ static bool csv_matches(const char *text, const char *expected)
 	return str_eq(text, expected);
 }
 
+/* Only pods of 0.9.0 and earlier have read this line of the live list. */
+static const char *text_without_bindings_line(const char *text)
+{
+	static const char line[] = "portal:bindings known\n";
+
+	return str_starts(text, line) ? text + strlen(line) : text;
+}
+
 static void dialog_check(struct replay *r, const struct json *dialog)
 {
 	struct arena *a = r->arena;
@@ -218,9 +226,10 @@ static void dialog_check(struct replay *r, const struct json *dialog)
 	if (str_eq(json_get_str(dialog, "path"), "/gateway/live"))
 		first_live_list_check(r, json_str(expected));
 	else if (response.status != json_get_int(dialog, "status", 0) ||
-		 !(json_str(expected) ? csv_matches(text, json_str(expected))
-				      : json_includes(
-						json_parse(a, text, strlen(text), &err), expected)))
+		 !(json_str(expected)
+				 ? csv_matches(text, text_without_bindings_line(json_str(expected)))
+				 : json_includes(
+					   json_parse(a, text, strlen(text), &err), expected)))
 		fail_msg("%s: the response was\n%s\nand is now %d\n%s",
 			json_get_str(dialog, "name"), json_text(a, expected), response.status,
 			text);

@@ -33,9 +33,6 @@ struct arena;
  * unknown lines of a later format. */
 #define LIVE_V2_SUFFIX "/v2"
 
-/* The portal writes this line, because without it pods of 0.9.0 would require no bindings. */
-#define LIVE_BINDINGS_KNOWN "portal:bindings known"
-
 /* A JWT of the portal has this claim if it leaves out blocked subscriptions. It lists the keys of
  * their documents. */
 #define LIVE_BLOCKED_CLAIM "blockedAPIs"

@@ -182,7 +182,6 @@ static void live_text_is_sent_when_it_has_changed(void **state)
 	struct answer second;
 
 	assert_int_equal(first.status, 200);
-	assert_true(str_starts(first.text, LIVE_BINDINGS_KNOWN "\n"));
 	scene_request(s, "GET", LIVE_PATH, NULL);
 	web_add(s->a, &s->request.headers, "If-None-Match", web_get(&first.headers, "ETag"));
 	assert_int_equal(scene_ask_on(s, &s->portal).status, 304);
