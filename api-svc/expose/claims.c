@@ -294,25 +294,14 @@ void claims_need(const struct inputs *in, const struct route *r, struct needs *n
 
 /* ---- taking and releasing ---- */
 
-struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r)
+struct json *claims_add(struct arena *a, const struct route *r)
 {
-	struct arena *a = p->arena;
-	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
 	const struct vec claims = route_claims(a, r);
 	struct json *body = json_dup(a, r->body);
 	struct json *meta = json_sub(a, body, "metadata");
 
-	vec_foreach (const struct claim *, c, &claims) {
-		const char *label = claim_label(a, *c);
-		const char *since = meta_annotation(live, label);
-
-		/* An earlier release reads this time, during an upgrade or after a downgrade. */
-		if (!meta_label(live, label))
-			since = clock_rfc3339(a, p->world->now_s * 1000);
-		json_set_str(a, json_sub(a, meta, "labels"), label, "true");
-		if (since)
-			json_set_str(a, json_sub(a, meta, "annotations"), label, since);
-	}
+	vec_foreach (const struct claim *, c, &claims)
+		json_set_str(a, json_sub(a, meta, "labels"), claim_label(a, *c), "true");
 	return body;
 }
 

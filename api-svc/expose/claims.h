@@ -23,7 +23,7 @@ struct vec;
 void claims_need(const struct inputs *in, const struct route *r, struct needs *n);
 
 /* Returns the route's manifest with a label for each claim. */
-struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r);
+struct json *claims_add(struct arena *a, const struct route *r);
 
 /* Makes the API the holder of each of the route's base paths that no other API has. */
 void claims_record(struct plan *p, const struct inputs *in, const struct route *r);

@@ -228,7 +228,7 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 		if (route_kind_find(r->kind)->served_check(in, r).type || !is_allowed(in, r) ||
 			claims_conflict_check(in, r).type || (!rolled_out && awaits_pods(in, r)))
 			continue;
-		plan_apply(p, claims_add(p, in, &served), 0);
+		plan_apply(p, claims_add(p->arena, &served), 0);
 	}
 	delete_the_rest(p, in, &wanted, rolled_out);
 }

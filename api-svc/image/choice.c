@@ -7,7 +7,6 @@
 #include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
-#include "compiler/conf.h"
 #include "lib/api/build.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -118,9 +117,6 @@ void image_record(
 			in->rollback.entry ? json_get_str(in->rollback.entry, "builtBy")
 					   : BUILT_BY);
 	}
-	/* A portal of 0.9.0 reads this number while it is being upgraded. */
-	if (image->ref)
-		json_set_int(p->arena, status, "stageVersion", STAGE_VERSION);
 	if (image->ref && documents_are_verified(p, in, b))
 		json_set_str(p->arena, status, "documentsHash", build_image_documents(in, b));
 	json_set(p->arena, p->status, "image", status);

@@ -87,25 +87,15 @@ void logins_need(const struct inputs *in, struct needs *n)
  * read the uids that salt the hash, so they cannot test a guessed password. */
 static const char *secrets_hash(const struct inputs *in)
 {
-	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
-	const char *live =
-		meta_annotation(json_path(deployment, "spec", "template", NULL), ANNOTATION_LOGINS);
 	struct arena *a = in->arena;
 	struct json *contents = json_array(a);
-	const char *versions = NULL;
 
 	vec_foreach (const char *, name, &in->api.backend_secrets) {
 		const struct json *secret = secret_of(in, name);
 
 		json_add(contents,
 			json_format(a, "[%s,%j]", meta_uid(secret), json_get(secret, "data")));
-		versions = versions ? arena_printf(a, "%s,%s", versions, meta_version(secret))
-				    : meta_version(secret);
 	}
-	/* Earlier releases wrote the resourceVersions. Keep them while they are current, so that an
-	 * upgrade restarts no pod. */
-	if (live && str_eq(live, versions))
-		return live;
 	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
 }
 

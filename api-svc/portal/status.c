@@ -71,6 +71,6 @@ void portal_status_set(struct plan *p, const struct inputs *in, const struct vec
 	vec_foreach (const struct json *, spec, specs)
 		json_add(documents, document_status(a, spec, settings_find(in, spec)));
 	json_set(a, p->status, "portal",
-		json_format(a, "{'state':%s,'documents':%j,%s:true}", states_text(a, documents),
-			documents, PORTAL_BLOCKS_SUBSCRIPTIONS));
+		json_format(
+			a, "{'state':%s,'documents':%j}", states_text(a, documents), documents));
 }

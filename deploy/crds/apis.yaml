@@ -992,7 +992,7 @@ spec:
                   description: The settings that are in force in the portal, including the overrides of publishers.
                   properties:
                     state: {type: string, description: "The lifecycle state that is in force. If the documents differ, their states are separated by commas."}
-                    blocksSubscriptions: {type: boolean, description: The gateway's image lets a namespace's publisher block a subscription.}
+                    blocksSubscriptions: {type: boolean, description: Deprecated. Only earlier releases write it.}
                     documents:
                       type: array
                       description: The documents that the portal lists.
@@ -1060,7 +1060,7 @@ spec:
                       builtBy: {type: string, description: Has the same meaning as in status.image.}
                       runtimeImage: {type: string, description: Has the same meaning as in status.image.}
                       documentsHash: {type: string, description: Has the same meaning as in status.image.}
-                      stageVersion: {type: integer, description: Has the same meaning as in status.image.}
+                      stageVersion: {type: integer, description: Deprecated. Only earlier releases write it.}
                       scopeGroups:
                         type: object
                         description: >-
@@ -1111,7 +1111,7 @@ spec:
                     builtBy: {type: string, description: The operator release that built the image.}
                     runtimeImage: {type: string, description: "The image with nginx and the gateway that the operator last rolled out with these documents."}
                     documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. A gateway refuses to start with others.}
-                    stageVersion: {type: integer, description: Deprecated. It is always 10.}
+                    stageVersion: {type: integer, description: Deprecated. Only earlier releases write it.}
                 revision:
                   type: string
                   description: >-

@@ -26,10 +26,6 @@ char *portal_status_name(struct arena *a, const char *ns, const char *api);
  * it as a file among their credentials, and use it until they have a list (ADR 161). */
 #define PORTAL_BLOCKS_FILE "blocked-documents"
 
-/* This member of an API's status.portal is always true. Without it, a portal of 0.9.0
- * would refuse a team's block of a subscription during the upgrade. */
-#define PORTAL_BLOCKS_SUBSCRIPTIONS "blocksSubscriptions"
-
 struct portal_trust {
 	const char *issuer;
 	const char *audience;

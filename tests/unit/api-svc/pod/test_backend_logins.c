@@ -41,31 +41,11 @@ static void the_hash_does_not_follow_from_the_password_alone(void **state UNUSED
 	assert_string_not_equal(first, password_set(s, "eA=="));
 }
 
-static void the_annotation_of_an_earlier_release_is_kept_until_the_secret_changes(
-	void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-
-	(void)password_set(s, "eA==");
-	const char *version = meta_version(served_get(s, KIND_SECRET, "login"));
-
-	served_put(s, "Deployment", "store",
-		arena_printf(a,
-			"'spec':{'template':{'metadata':{'annotations':{'" ANNOTATION "':'%s'}}}}",
-			version));
-	served_settle(s);
-	assert_string_equal(version, meta_annotation(served_template(s), ANNOTATION));
-	assert_string_not_equal(version, password_set(s, "eQ=="));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_new_data_replaces_the_pods),
 		cmocka_unit_test(the_hash_does_not_follow_from_the_password_alone),
-		cmocka_unit_test(
-			the_annotation_of_an_earlier_release_is_kept_until_the_secret_changes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

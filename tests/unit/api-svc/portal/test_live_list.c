@@ -148,7 +148,6 @@ static void the_state_for_kubectl_includes_a_publishers_change(void **state UNUS
 	served_spec(s, "{'basePath':'/a','portal':{'state':'DEPRECATED'}}");
 	served_settle(s);
 	assert_string_equal(json_get_str(served_status(s, "portal"), "state"), "DEPRECATED");
-	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
 	served_configure(s, portal_status_name(a, "shop", "store"),
 		json_text(a, json_format(a, "{'overrides':%s}",
 				     "[{\"basePath\":\"/a\",\"state\":\"RETIRED\"}]")));
