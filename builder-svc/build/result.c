@@ -49,7 +49,6 @@ static bool result_write(const struct build *b, struct plan *p, struct build_res
 	r.force = *force ? force : NULL;
 	r.job = b->attempt.name; /* always recorded: the next Job's name depends on it (ADR 25) */
 	r.rootless = r.rootless || build_root_was_refused(b);
-	r.build_namespace = b->config.conf.build_namespace;
 	return annotation_write(b, p, &r);
 }
 

@@ -120,9 +120,8 @@ groups:
           summary: The {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has a problem.
           description: Read its conditions in kubectl describe {{ $labels.kind | toLower }} -n {{ $labels.namespace }} {{ $labels.name }}.
       - alert: ApimObjectStalled
-        # During an upgrade, an older watcher may not count the notices yet.
         expr: |
-          max(apim_watcher_problems - apim_watcher_notices or apim_watcher_problems) > 0
+          max(apim_watcher_problems - apim_watcher_notices) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -184,7 +184,6 @@ bool build_result_read(struct arena *a, const struct json *config_map, struct bu
 		.retry_at = json_get_int(n, "retryAt", 0),
 		.config = json_get_str(n, "config"),
 		.rootless = json_get_bool(n, "rootless", false),
-		.build_namespace = json_get_str(n, "buildNamespace"),
 	};
 
 	if (!is_hash(r.input_hash) || !state_by_name(json_get_str(n, "state"), &r.state))
@@ -215,7 +214,6 @@ char *build_result_text(struct arena *a, const struct build_result *r)
 		r->reason, r->message, r->job, r->job_uid, r->config);
 
 	json_set_str(a, n, "builder", r->builder);
-	json_set_str(a, n, "buildNamespace", r->build_namespace);
 	if (r->rootless)
 		json_set_bool(a, n, "rootless", true);
 	if (r->since > 0)

@@ -87,8 +87,6 @@ struct build_result {
 	int64_t retry_at;   /* seconds since 1970 */
 	const char *config; /* fingerprint of the registry settings in use */
 	bool rootless;	    /* the namespace has refused a build that runs as root */
-	/* buildNamespace. An older api-svc repeats its request until it finds this. */
-	const char *build_namespace;
 };
 
 /* Both are false when the object has no such annotation or a damaged one. NULL

@@ -50,8 +50,7 @@ static const struct stream streams[] = {
 		-1, 16 * MIB, 14 * DAY_S, "old" },
 };
 
-/* Only the portal needs these. All sizes together leave room for the WORK of 256 MiB that the
- * watchers of earlier releases ask for. */
+/* Only the portal needs these. */
 static const struct stream portal_streams[] = {
 	{ BUS_STREAM_BILLS, { "bills.>" }, 1, 128 * MIB, 0, "new" },
 	{ BUS_STREAM_TOTALS, { "totals.>" }, 1, 192 * MIB, 91 * DAY_S, "old" },

@@ -94,6 +94,7 @@ tests:
       - {series: 'apim_reconcile_total{job="apim-operator"}', values: 0+1x70}
       - {series: 'workqueue_depth{job="apim-operator", component="api-svc"}', values: 0x55 900x14}
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 0x55 3x14}
+      - {series: 'apim_watcher_notices{job="apim-operator"}', values: 0x70}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 0x70}
       - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 0x60 60x9}
       - {series: 'apim_watcher_access_not_enforced{job="apim-operator"}', values: 0x62 1x7}
@@ -116,6 +117,7 @@ tests:
       - {series: 'apim_reconcile_total{job="apim-operator"}', values: 0+1x70}
       - {series: 'workqueue_depth{job="apim-operator", component="api-svc"}', values: 900x70}
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 1x70}
+      - {series: 'apim_watcher_notices{job="apim-operator"}', values: 0x70}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_access_not_enforced{job="apim-operator"}', values: 1x70}
