@@ -108,11 +108,10 @@ static void read_conf(struct plan *p, struct conf *ret)
 	struct findings f;
 
 	findings_init(&f, p->arena);
-	for (size_t i = 0; i < ARRAY_LEN(conf_used); i++) {
-		in.objects[conf_used[i]] =
-			world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(conf_used[i]));
-		in.kept[conf_used[i]] = json_get(status, "data");
-	}
+	for (size_t i = 0; i < ARRAY_LEN(conf_used); i++)
+		conf_input_set(&in, conf_used[i],
+			world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(conf_used[i])),
+			status);
 	conf_read(p->arena, &in, ret, &f);
 	plan_warn_configuration(p, &f);
 }

@@ -29,10 +29,9 @@ static struct conf_input configuration_of(const struct world *w)
 	const struct json *before = world_get(w, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS);
 	struct conf_input in = { .mounts_ns = w->system_ns };
 
-	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++) {
-		in.objects[o] = world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o));
-		in.kept[o] = json_get(before, "data");
-	}
+	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
+		conf_input_set(&in, o,
+			world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o)), before);
 	return in;
 }
 

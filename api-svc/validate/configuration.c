@@ -121,10 +121,8 @@ static void read_conf(const struct world *w, struct inputs *in)
 		const struct object *object =
 			world_find(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o));
 
-		input.objects[o] = object ? object->json : NULL;
-		/* The status ConfigMap has the last valid values, which stand in for invalid
-		 * ones. */
-		input.kept[o] = object ? json_get(status, "data") : NULL;
+		if (object)
+			conf_input_set(&input, o, object->json, status);
 	}
 	conf_read(w->arena, &input, &in->conf, &in->conf_findings);
 	if (own)

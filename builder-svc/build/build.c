@@ -127,10 +127,9 @@ static void config_read(struct build *b)
 	struct findings findings;
 
 	findings_init(&findings, b->arena);
-	for (size_t i = 0; i < ARRAY_LEN(config_objects); i++) {
-		in.objects[config_objects[i]] = conf_object_get(w, config_objects[i]);
-		in.kept[config_objects[i]] = json_get(status, "data");
-	}
+	for (size_t i = 0; i < ARRAY_LEN(config_objects); i++)
+		conf_input_set(
+			&in, config_objects[i], conf_object_get(w, config_objects[i]), status);
 	conf_read(b->arena, &in, conf, &findings);
 	b->config.ns = conf->build_namespace ? conf->build_namespace : in.ns;
 	b->config.is_read = true;

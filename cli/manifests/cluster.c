@@ -15,6 +15,7 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/conf/conf.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -141,6 +142,17 @@ static struct vec cluster_list(const struct cluster *c, enum kind kind, const ch
 
 /* ---- services ---- */
 
+/* Returns what the services get for an object that the cluster lacks, which is normally NULL. Users
+ * seldom have the operator's configuration, and must not get the strict values of a deleted one. */
+static const struct json *object_assume(const struct cluster *c, struct ref ref)
+{
+	if (c->is_complete || ref.kind != KIND_CONFIG_MAP || !str_eq(ref.ns, c->system_ns) ||
+		(!str_eq(ref.name, conf_object_name(CONF_CONTROLLER)) &&
+			!str_eq(ref.name, conf_object_name(CONF_APIM))))
+		return NULL;
+	return json_object(c->arena);
+}
+
 /* Adds the requested objects that the world still lacks. The name ALL_NAMES requests all objects of
  * a kind, combined into one. */
 static void world_add_objects(const struct cluster *c, struct world *w, const struct needs *n)
@@ -157,6 +169,8 @@ static void world_add_objects(const struct cluster *c, struct world *w, const st
 		o = arena_alloc(c->arena, sizeof(*o));
 		o->ref = ref;
 		o->json = is_list ? collection_json(c->arena, &all) : cluster_get(c, ref);
+		if (!o->json)
+			o->json = object_assume(c, ref);
 		o->no_kind = ref.kind == KIND_ISTIO_GATEWAY && !c->has_mesh;
 		vec_add(c->arena, &w->objects, o);
 	}

@@ -267,10 +267,20 @@ struct conf_input {
 	/* Last valid values of an object's keys, as conf_valid returned them. NULL: there are none,
 	 * or the object was not asked for. */
 	const struct json *kept[CONF_OBJECTS];
+	bool is_missing[CONF_OBJECTS]; /* it was asked for, and does not exist */
 	struct conf_images images;
 	const char *ns;	       /* of the API in hand, for CONF_MOUNTS; NULL: of no one */
 	const char *mounts_ns; /* where that object stands */
 };
+
+/* Adds a ConfigMap that was read from the cluster, together with CONF_STATUS. Each is NULL if it
+ * does not exist. */
+void conf_input_set(struct conf_input *in, enum conf_object o, const struct json *object,
+	const struct json *status);
+
+/* Returns whether the ConfigMap is missing and has no last valid values, so that the strict values
+ * of a new installation apply to it. */
+bool conf_takes_strict_values(const struct conf_input *in, enum conf_object o);
 
 void conf_read(struct arena *a, const struct conf_input *in, struct conf *ret, struct findings *f);
 

@@ -9,6 +9,30 @@
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
 
+/* The security-related keys whose value in a new installation differs from that of an unset key. */
+static const struct strict_value {
+	enum conf_object object;
+	const char *key;
+	const char *text;
+} strict_values[] = {
+	{ CONF_CONTROLLER, "buildNamespace", "wso2-builds" },
+	{ CONF_CONTROLLER, "imagesWithCredentials", "own" },
+	{ CONF_CONTROLLER, "networkPolicies", "true" },
+	{ CONF_CONTROLLER, "preserveClientAddress", "true" },
+	{ CONF_CONTROLLER, "tenantIsolation", "true" },
+	{ CONF_APIM, "apiKeyMaxSeconds", "7776000" },
+	{ CONF_APIM, "httpsOnly", "true" },
+	{ CONF_APIM, "jwtTokenCacheExpiryTime", "60000" },
+};
+
+void conf_input_set(struct conf_input *in, enum conf_object o, const struct json *object,
+	const struct json *status)
+{
+	in->objects[o] = object;
+	in->kept[o] = json_get(status, "data");
+	in->is_missing[o] = !object;
+}
+
 /* Returns whether keys of this type take free text. For them "default" is an ordinary value, and
  * the empty string selects the default. deploy/dist/chart.sh has the same list. */
 static bool is_free_text(enum conf_type type)
@@ -71,8 +95,8 @@ static void note_invalid(
 static void note_missing_config_map(struct conf_read *r, enum conf_object o)
 {
 	finding_add(r->findings, FINDING_INVALID_FIELD, conf_object_name(o),
-		"the ConfigMap is missing; its last valid values stay in force until it is created again "
-		"(to return to the defaults, delete ConfigMap " CONF_STATUS ")");
+		"the ConfigMap is missing, so its last valid values or the defaults are in force; create it again "
+		"(to return to the strict defaults, delete ConfigMap " CONF_STATUS ")");
 }
 
 /* Returns the key that a path "CONFIGMAP.KEY" names, or NULL if ConfigMap o has no such key. */
@@ -143,6 +167,34 @@ static bool chart_has_rendered(const struct conf_input *in, enum conf_object o)
 	return json_get(in->kept[o], conf_object_name(o)) != NULL;
 }
 
+bool conf_takes_strict_values(const struct conf_input *in, enum conf_object o)
+{
+	bool has_strict_keys = false;
+
+	if (!in->is_missing[o])
+		return false;
+	json_foreach (m, in->kept[o])
+		if (key_of_path(o, json_key(m)))
+			return false;
+	for (size_t i = 0; i < ARRAY_LEN(strict_values); i++)
+		has_strict_keys |= strict_values[i].object == o;
+	return has_strict_keys;
+}
+
+/* Returns the strict values in the form of last valid ones. They are therefore recorded, and a
+ * ConfigMap that is later created with a few keys weakens none of the others. */
+static struct json *strict_values_json(struct arena *a, enum conf_object o)
+{
+	struct json *values = json_object(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(strict_values); i++)
+		if (strict_values[i].object == o)
+			json_set_str(a, values,
+				arena_printf(a, "%s.%s", conf_object_name(o), strict_values[i].key),
+				strict_values[i].text);
+	return values;
+}
+
 /* If Helm has deleted a ConfigMap, as in a rollback, the deletion is intended, and the last valid
  * values are dropped. */
 void conf_keep_missing(struct conf_read *r, struct conf_input *in)
@@ -150,6 +202,8 @@ void conf_keep_missing(struct conf_read *r, struct conf_input *in)
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++) {
 		if (!in->objects[o] && chart_has_rendered(in, o) && !chart_renders(in, o))
 			in->kept[o] = NULL;
+		if (conf_takes_strict_values(in, o))
+			in->kept[o] = strict_values_json(r->arena, o);
 		(void)config_map_restore(r, in, o, NULL);
 	}
 }

@@ -8,11 +8,12 @@ set -uo pipefail
 . tests/integration/support/services.sh
 
 install_operator
+configure_unset_keys
 for namespace in wso2 staging prod; do
 	k create namespace "$namespace" >/dev/null || exit 1
 done
 # A step cannot wait a minute here, so gateways cache no response of the key manager.
-k create configmap apim-config -n wso2-system --from-literal=jwtTokenCacheExpiryTime=0 >/dev/null || exit 1
+k patch configmap apim-config -n wso2-system -p 'data: {jwtTokenCacheExpiryTime: "0"}' >/dev/null || exit 1
 start_bus
 for service in watcher security-svc api-svc; do start_service "$service"; done
 

@@ -32,6 +32,7 @@ struct served *served_new(struct arena *a)
 	log_open("test", LOG_ERROR);
 	served_configure(s, "controller-config",
 		"{'dockerRegistry':'http://reg:5000/gw','operatorMode':'clusterIP'}");
+	served_configure(s, "apim-config", "{}");
 	served_spec(s, "{'definition':{'configmapName':'doc'},'replicas':1}");
 	served_document(s, "v1", "");
 	return s;

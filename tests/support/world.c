@@ -135,13 +135,25 @@ static bool is_unserved(const struct test_world *t, enum kind kind)
 	return false;
 }
 
+/* A world without the configuration has empty ConfigMaps, because missing ones would cause a
+ * warning and the strict values. */
+static const struct json *stored_or_configuration(const struct test_world *t, struct ref ref)
+{
+	const struct json *found = stored(t, ref);
+	const bool is_configuration =
+		ref.kind == KIND_CONFIG_MAP &&
+		(str_eq(ref.name, "controller-config") || str_eq(ref.name, "apim-config"));
+
+	return !found && is_configuration ? json_object(t->world.arena) : found;
+}
+
 /* What needs asked for, by name or all of a namespace. */
 static const struct json *answer(struct test_world *t, struct ref ref)
 {
 	struct vec items = { 0 };
 
 	if (!str_eq(ref.name, ALL_NAMES))
-		return stored(t, ref);
+		return stored_or_configuration(t, ref);
 	vec_foreach (struct object *, o, &t->cluster)
 		if (o->ref.kind == ref.kind &&
 			(kind_is_cluster_scoped(ref.kind) || str_eq(o->ref.ns, ref.ns)) &&

@@ -122,6 +122,7 @@ bool check_cluster(
 	s.system_ns = system_namespace(&apis);
 	struct cluster c = { .arena = cli->arena,
 		.system_ns = s.system_ns,
+		.is_complete = true,
 		/* Nothing is built or run, so these names only need to be valid. */
 		.env = json_format(cli->arena,
 			"{'TOOLKIT_IMAGE':'toolkit','RUNTIME_IMAGE':'gateway','KANIKO_IMAGE':'kaniko'}"),

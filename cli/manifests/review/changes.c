@@ -1,14 +1,16 @@
 #include "cli/manifests/review/changes.h"
 
 #include "cli/manifests/review/calls.h"
+#include "cli/manifests/review/configuration.h"
 #include "cli/manifests/review/ended_credentials.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/tokens.h"
 #include "cli/manifests/review/trusted_headers.h"
 
-void changes_of_installation(struct review *r UNUSED)
+void changes_of_installation(struct review *r)
 {
+	configuration_review(r);
 }
 
 void changes_of_security(struct review *r, const struct security *s)

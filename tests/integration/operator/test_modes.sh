@@ -216,6 +216,7 @@ test_9_nobody_was_refused_anything() {
 }
 
 install_operator
+configure_unset_keys
 {
 	k apply -f "$istio_kinds" -f tests/data/crds/healthcheckpolicies.yaml &&
 		k create --filename=build/tools/gateway-api/gateway.networking.k8s.io_{gateways,httproutes,backendtlspolicies,referencegrants}.yaml &&

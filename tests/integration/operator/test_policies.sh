@@ -89,6 +89,7 @@ test_6_edits_of_the_companys_objects_reach_a_team() {
 }
 
 install_operator
+configure_unset_keys
 k delete crd apipolicies.wso2.com >/dev/null || exit 1
 start_bus
 start_service api-svc

@@ -30,6 +30,7 @@ versions() { k get securities,ratelimitings,targetendpoints,configmaps,secrets,d
 k create -f deploy/crds >/dev/null
 crds_await crd --all >/dev/null
 k create namespace wso2-system >/dev/null
+for name in controller-config apim-config; do k create configmap "$name" -n wso2-system >/dev/null; done
 for service in "${services[@]}"; do
 	NATS_USER='' LISTEN_PORT=-1 POD_NAME=$service-0 setpriv --pdeathsig KILL -- "$bin/$service" >"$TMP/$service.out" 2>&1 &
 done
@@ -121,7 +122,7 @@ announce_portal() {
 
 test_2_then_the_portal_is_trusted_while_it_is_announced() {
 	local message condition='{.status.conditions[?(@.type=="KeyCompromised")].message}'
-	k create configmap controller-config -n wso2-system --from-literal=trustSampleCertificate=true
+	k patch configmap controller-config -n wso2-system -p 'data: {trustSampleCertificate: "true"}'
 	k apply -f deploy/controller-configs/default_security_cr.yaml
 	eventually default_policy_has 'BEGIN PUBLIC KEY'
 	announce_portal

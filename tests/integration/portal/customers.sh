@@ -17,7 +17,8 @@ setpriv --pdeathsig TERM -- deploy/local/tools/keycloak.sh "$keycloak" >"$TMP/ke
 start smtp build/tools/smtp/bin/python tests/integration/support/mail_server.py "$smtp" "$TMP"
 
 install_operator
-k create configmap apim-config -n wso2-system --from-literal="httpsPort=$https" >/dev/null
+configure_unset_keys
+k patch configmap apim-config -n wso2-system -p "data: {httpsPort: '$https'}" >/dev/null
 start_streams
 for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
 api_svc_pid=$!

@@ -13,6 +13,7 @@ set -uo pipefail
 
 front=$(free_port) provider=$(free_port) smtp=$(free_port)
 install_operator
+configure_unset_keys
 start_streams
 for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
 start_pages "$front"

@@ -11,7 +11,8 @@ set -uo pipefail
 
 front=$(free_port) https=$(free_port) backend=$(free_port)
 install_operator
-k create configmap apim-config -n wso2-system --from-literal="httpsPort=$https" >/dev/null
+configure_unset_keys
+k patch configmap apim-config -n wso2-system -p "data: {httpsPort: '$https'}" >/dev/null
 start_streams
 for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
 api_svc_pid=$!

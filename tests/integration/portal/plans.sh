@@ -15,6 +15,7 @@ front=$(free_port) http=$(free_port) provider=$(free_port)
 mkdir -p "$TMP"/{front,swagger}
 
 install_operator
+configure_unset_keys
 start_streams
 for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
 start_portal portal "$TMP/front/http.sock" "https://127.0.0.1:$front"

@@ -52,9 +52,13 @@ start_service() {
 		TOOLKIT_IMAGE=registry.example/toolkit:1 RUNTIME_IMAGE=registry.example/gateway:1 KANIKO_IMAGE=registry.example/kaniko:1 "$bin/$1"
 }
 
+# Creates an empty controller-config, whose keys have their unset values. Without the ConfigMap, the strict ones would apply.
+configure_unset_keys() { k create configmap controller-config -n wso2-system --save-config >/dev/null || exit 1; }
+
 install_operator() {
 	{
 		k apply -f deploy/crds/ && crds_await crd/apis.wso2.com
 		k apply -f deploy/controller-artifacts/00-namespace.yaml && k apply -f deploy/controller-artifacts/
+		k create configmap apim-config -n wso2-system --save-config
 	} >"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 }

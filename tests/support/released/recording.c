@@ -12,6 +12,7 @@
 #include "tests/sim/controllers.h"
 #include "tests/sim/run.h"
 #include "tests/support/gateway/gateway.h"
+#include "tests/support/released/user.h"
 #include "tests/support/unit.h"
 
 enum {
@@ -181,6 +182,15 @@ struct json *recording_object(struct arena *a, const struct json *item)
 	return object;
 }
 
+/* Takes the upgrade step for an installation without the ConfigMap apim-config. */
+static void gateway_configuration_create(struct sim *s)
+{
+	if (!store_get(&s->store, (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "apim-config" }))
+		user_put_all(s,
+			"{apiVersion: v1, kind: ConfigMap, metadata: {name: apim-config, namespace: " SYSTEM_NS
+			"}}");
+}
+
 const struct json *recording_load_cluster(struct sim *s, const char *name)
 {
 	const struct json *file = recording_read(s->arena, name);
@@ -201,6 +211,7 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 		read_managers(s->arena, json_get(item, "managers"), &x->managers);
 		s->store.version = v > s->store.version ? v : s->store.version;
 	}
+	gateway_configuration_create(s);
 	for (enum kind kind = KIND_SERVICE; kind <= KIND_JOB; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
 			resume(s, x);

@@ -128,6 +128,8 @@ static void put_system(void)
 	memory_put(&memory,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2-system',"
 		"'name':'controller-config'},'data':{'dockerRegistry':'http://registry:5000/gw'}}");
+	memory_put(&memory,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2-system','name':'apim-config'}}");
 }
 
 static void put_api(struct arena *a, struct vec *deliveries, int number, const char *text)

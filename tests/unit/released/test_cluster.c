@@ -338,11 +338,12 @@ static bool is_first_about_its_object(const struct json *message)
 }
 
 /* The report about the configuration changes, because verifyHostname has a new default, and so do
- * compiled Securities (see policy_without_additions). */
+ * compiled Securities (see policy_without_additions). An upgrade step creates apim-config. */
 static bool wake_is_expected(const struct json *wake)
 {
 	json_foreach (ref, json_get(wake, "moved"))
 		if (!str_ends(json_str(ref), "/operator-status\"") &&
+			!str_ends(json_str(ref), "/apim-config\"") &&
 			!str_ends(json_str(ref), "-security\""))
 			return false;
 	return true;

@@ -220,7 +220,7 @@ test_5e_a_missing_service_or_port_of_a_backend_is_named() {
 	k create namespace depot
 	k create service clusterip other -n depot --tcp=80
 	# Only an image of these documents is compiled.
-	k create configmap controller-config -n wso2-system --from-literal=dockerRegistry=registry.example/apis
+	k patch configmap controller-config -n wso2-system -p 'data: {dockerRegistry: registry.example/apis}'
 	store_document <<<"${before/products/\"http://stock.depot:8000\"}"
 	k patch api store --type=merge -p '{"spec": {"image": null}}'
 	eventually requested_image
@@ -239,7 +239,7 @@ test_5e_a_missing_service_or_port_of_a_backend_is_named() {
 	k delete service stock -n depot
 	eventually lists 'Service "stock" not found'
 	same "$generation" "$(k get deployment store -o 'jsonpath={.metadata.generation}')"
-	k delete configmap controller-config -n wso2-system
+	k patch configmap controller-config -n wso2-system -p 'data: {dockerRegistry: ""}'
 	store_document <<<"$before"
 	k patch api store --type=merge -p '{"spec": {"image": "registry.example/store:1"}}'
 	eventually becomes_ready
@@ -280,6 +280,7 @@ test_8_the_url_of_another_api_is_refused() {
 }
 
 install_operator
+configure_unset_keys
 start_bus
 declare -A pids
 for service in watcher security-svc ratelimit-svc endpoint-svc api-svc; do

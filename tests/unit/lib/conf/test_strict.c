@@ -1,4 +1,4 @@
-/* Key allowedHosts, and the notice about weak keys. */
+/* Key allowedHosts, the notice about weak keys, and the values of a missing ConfigMap. */
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -154,9 +154,8 @@ static void traefik_gets_no_warning_if_gateways_trust_it(void **state UNUSED)
 	assert_null(strstr(json_get_str(conf_report(a, &in), "SecureDefaults"), "router.tls"));
 }
 
-static void a_new_installation_gets_none(void **state UNUSED)
+static struct conf_input shipped(struct arena *a)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
 	struct test_world *t = test_world_new(a);
 	struct conf_input in = { 0 };
 
@@ -165,7 +164,68 @@ static void a_new_installation_gets_none(void **state UNUSED)
 		for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
 			if (str_eq(object->ref.name, conf_object_name(o)))
 				in.objects[o] = object->json;
+	return in;
+}
+
+static void a_new_installation_gets_none(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct conf_input in = shipped(a);
+
 	assert_string_equal(json_get_str(conf_report(a, &in), "SecureDefaults"), "True");
+}
+
+/* Returns the ConfigMap operator-status. Both ConfigMaps of the configuration are `object`. */
+static struct json *status_after(
+	struct arena *a, const struct json *object, const struct json *status)
+{
+	struct conf_input in = { 0 };
+
+	conf_input_set(&in, CONF_CONTROLLER, object, status);
+	conf_input_set(&in, CONF_APIM, object, status);
+	return json_format(a, "{'data':%j}", conf_report(a, &in));
+}
+
+static const char *entry_of(const struct json *status, const char *key)
+{
+	return json_get_str(json_get(status, "data"), key);
+}
+
+static void missing_config_maps_have_the_values_of_a_new_installation(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct conf_input in = shipped(a);
+	const struct json *installed = conf_report(a, &in);
+	const struct json *status = status_after(a, NULL, NULL);
+
+	assert_string_equal(entry_of(status, "SecureDefaults"), "True");
+	assert_non_null(strstr(
+		entry_of(status, "ConfigurationValid"), "apim-config: the ConfigMap is missing"));
+	assert_non_null(entry_of(status, "controller-config.buildNamespace"));
+	json_foreach (entry, json_get(status, "data"))
+		if (strchr(json_key(entry), '.'))
+			assert_string_equal(
+				json_str(entry), json_get_str(installed, json_key(entry)));
+	assert_true(json_equal(status, status_after(a, NULL, status)));
+}
+
+static void a_config_map_that_returns_without_the_strict_keys_weakens_nothing(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *status = status_after(a, json_object(a), status_after(a, NULL, NULL));
+
+	assert_string_equal(entry_of(status, "SecureDefaults"), "True");
+}
+
+static void an_earlier_installation_keeps_its_unset_keys(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *kept = json_format(a, "{'data':{'apim-config.logLevel':'WARN'}}");
+
+	assert_null(entry_of(status_after(a, json_object(a), NULL), "apim-config.httpsOnly"));
+	assert_null(entry_of(status_after(a, NULL, kept), "apim-config.httpsOnly"));
+	assert_string_equal(
+		entry_of(status_after(a, NULL, kept), "controller-config.tenantIsolation"), "true");
 }
 
 int main(void)
@@ -179,6 +239,9 @@ int main(void)
 		cmocka_unit_test(traefik_without_its_annotation_for_tls_gets_a_warning),
 		cmocka_unit_test(traefik_gets_no_warning_if_gateways_trust_it),
 		cmocka_unit_test(a_new_installation_gets_none),
+		cmocka_unit_test(missing_config_maps_have_the_values_of_a_new_installation),
+		cmocka_unit_test(a_config_map_that_returns_without_the_strict_keys_weakens_nothing),
+		cmocka_unit_test(an_earlier_installation_keeps_its_unset_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
