@@ -40,8 +40,11 @@ def differs:
 	def marks: del(last_applied).metadata | {labels: (.labels // {}), annotations: (.annotations // {})};
 	(.saved | contents) != (.live | contents) or (.live | marks) * (.saved | marks) != (.live | marks);
 
+# Istio and OpenShift put their own CA into every namespace.
+def is_of_cluster: .kind == "ConfigMap" and (.metadata.name | IN("istio-ca-root-cert", "openshift-service-ca.crt"));
+
 def is_replaceable($references):
-	if .kind == "NetworkPolicy" or is_admission_policy then false
+	if .kind == "NetworkPolicy" or is_admission_policy or is_of_cluster then false
 	elif $ARGS.positional == [] then true
 	elif .kind | IN("Secret", "ConfigMap") then $references[key] or is_of_installation
 	else .kind != "APIPolicy" end;
@@ -53,13 +56,33 @@ def is_portal_record:
 # Tests an array of {saved, live} for a record of the portal that exists, other than those of an interrupted restore.
 def portal_has_data: any(.[].live // empty; is_portal_record and (is_unfinished | not));
 
-# Adds `action` to each {saved, live} of an array. An object needs "finish" if an interrupted restore has created it.
-def plan($is_missing_only):
-	INDEX(.[].saved | select(.apiVersion | startswith("wso2.com/")) | references; .) as $references
+def references_index: INDEX(.[].saved | select(.apiVersion | startswith("wso2.com/")) | references; .);
+
+# A running operator and portal write these objects from others, so a difference is nobody's decision.
+def is_derived:
+	.metadata | if .namespace == "wso2-system" then .name | IN("operator-status", "portal")
+	elif .namespace == "wso2" then .name | test("^portal-(identity|status)-")
+	else .labels["app.kubernetes.io/managed-by"] | IN("api-svc", "builder-svc", "ratelimit-svc") end;
+
+# The operator updates the record of a claim when its holder returns, so only another holder is a change.
+def has_changed:
+	def holder: .data | [.namespace, .api];
+	if .saved | is_claim then (.saved | holder) != (.live | holder) else (.saved | is_derived | not) and differs end;
+
+# Returns a line for each object of an array of {saved, live} whose restore would undo a change.
+def conflicts:
+	references_index as $references | portal_has_data as $portal_has_data
+	| .[] | if .live then select((.saved | is_replaceable($references)) and has_changed).saved | title
+	else .saved | select($portal_has_data and is_portal_record and (is_derived | not)) | "\(title), which the portal may have deleted on purpose" end;
+
+# Adds `action` to each {saved, live} of an array. "finish" restores only an object's field managers, status and children, which an
+# interrupted restore may have left out.
+def plan($is_missing_only; $is_replacing):
+	references_index as $references
 	| ($is_missing_only and portal_has_data) as $skips_portal_records
 	| .[] | .action = (
 		if .live == null then (if $skips_portal_records and (.saved | is_portal_record) then "skip" else "create" end)
-		elif ($is_missing_only | not) and (.saved | is_replaceable($references)) then "replace"
+		elif ($is_missing_only | not) and (.saved | is_replaceable($references)) then (if $is_replacing then "replace" else "finish" end)
 		elif (.live | is_unfinished) and (differs | not) then "finish"
 		else "keep" end);
 

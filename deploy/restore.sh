@@ -2,8 +2,10 @@
 # shellcheck disable=SC2016 # the variables in single quotes are jq's
 # restore.sh [OPTION...] BACKUP [NAMESPACE...]: restores the output of backup.sh, or only these namespaces of it. See docs/backup.md.
 # It deletes no object, and can be run again after a failure. It needs kubectl and jq.
+# If objects have changed since the backup, it lists them and stops, unless you pass --missing or --replace.
 #
-#   --missing       only create the missing objects, and list those that differ; use this in a cluster that is in use
+#   --missing       only create the missing objects, and keep those that differ
+#   --replace       also return the changed objects to the backup, which undoes later revocations
 #   --dry-run       print the changes without making them
 #   --context NAME  use this context of kubectl instead of the current one
 #   --force         restore even if the cluster has APIs and other keys than the backup
@@ -25,10 +27,11 @@ usage() { # [ERROR]
 }
 
 arguments_parse() {
-	context='' is_missing_only=false is_dry_run=false is_forced=false operands=()
+	context='' is_missing_only=false is_replacing=false is_dry_run=false is_forced=false operands=()
 	while (($# > 0)); do
 		case $1 in
 		--missing) is_missing_only=true ;;
+		--replace) is_replacing=true ;;
 		--dry-run) is_dry_run=true ;;
 		--force) is_forced=true ;;
 		--context=?*) context=${1#*=} ;;
@@ -44,6 +47,7 @@ arguments_parse() {
 		shift
 	done
 	((${#operands[@]} > 0)) || usage
+	! { $is_missing_only && $is_replacing; } || usage "--missing keeps the objects that --replace replaces; pass only one of them"
 }
 
 # A set is a file in $tmp with one saved object on each line.
@@ -73,8 +77,14 @@ write() {
 }
 
 contents_restore() {
-	$is_missing_only || write "$1" 'select(.live) | replacement' replace
+	! $is_replacing || write "$1" 'select(.live) | replacement' replace
 	write "$1" 'select(.live | not) | .saved | manifest' create
+}
+
+# A running operator changes the records of claims while their holders are missing, so every restore but --missing writes them again.
+claims_restore() {
+	$is_missing_only || write claims 'select(.live) | replacement' replace
+	write claims 'select(.live | not) | .saved | manifest' create
 }
 
 # The API server gives each field that a request changes to the sender, so the former managers need a request of their own.
@@ -124,6 +134,15 @@ cluster_check() {
 		"so it may be another installation; choose the cluster with --context, or add --force"
 }
 
+# Stops if the restore would undo a change that somebody has made since the backup.
+conflicts_check() { # [NAMESPACE...]
+	local conflicts
+	conflicts=$(query '"  " + conflicts' -rs "$tmp/pairs" --args "$@")
+	[[ -z $conflicts ]] || fail "nothing was restored, because these objects have changed since the backup:
+$conflicts
+Add --missing to keep them as they are, or --replace to return them to the backup, which also undoes revocations."
+}
+
 # Compares the chosen objects with the cluster, prints what will happen, and sorts those to write into `inputs`, `claims` and `owners`.
 plan_make() { # [NAMESPACE...]
 	local kinds=(--slurpfile kinds "$tmp/kinds")
@@ -133,7 +152,8 @@ plan_make() { # [NAMESPACE...]
 	query 'select(is_admission_policy) | "warning: \(title) is left out, because it needs Kubernetes 1.30; see docs/rights.md"' -r "$tmp/unserved" >&2
 	compare served . >"$tmp/pairs"
 	query 'select(is_admission_policy | not) | {saved: .}' "$tmp/unserved" >>"$tmp/pairs"
-	query "plan($is_missing_only)" -s "$tmp/pairs" --args "$@" >"$tmp/plan"
+	$is_missing_only || $is_replacing || conflicts_check "$@"
+	query "plan($is_missing_only; $is_replacing)" -s "$tmp/pairs" --args "$@" >"$tmp/plan"
 	query plan_line -r "$tmp/plan"
 	query 'select(.action | IN("keep", "skip") | not).saved' "$tmp/plan" >"$tmp/items"
 	query 'select(is_reconciled or is_claim | not)' "$tmp/items" >"$tmp/inputs"
@@ -202,7 +222,7 @@ is_complete=true
 trap '(($? == 0)) || echo "error: the restore is incomplete; correct the error above, and run this command again" >&2; rm -rf "$tmp"' EXIT
 definitions_restore
 contents_restore inputs
-contents_restore claims
+claims_restore
 managers_restore inputs
 
 # An owner that still has its uid was never lost, and has a newer status and newer children than the backup.
@@ -214,7 +234,7 @@ managers_restore owners
 owner_references_restore
 
 # While a holder was missing, a running operator may have given its path to another API.
-contents_restore claims
+claims_restore
 managers_restore claims
 $is_complete
 echo "restored $(cat "$tmp"/{items,generated} | grep -c '') objects"

@@ -10,6 +10,7 @@ backup=$TMP/backup.json
 k() { kubectl "$@"; }
 restore() { deploy/restore.sh "$backup" "$@" | tee "$TMP/said"; }
 said() { same "$(printf '%s\n' "$@" | sort)" "$(sed '1d; $d' "$TMP/said" | sort)"; }
+conflicts() { grep '^  ' "$TMP/error" | sort | paste -sd,; }
 versions() { k get apis,securities,apipolicies,secrets,configmaps,networkpolicies -A -o json | jq -c '.items[].metadata | [.name, .resourceVersion]'; }
 values() { k get -n shop "$@" -o 'jsonpath={.items[*].data.day}'; }
 custom() { printf -- '---\n{apiVersion: wso2.com/v1alpha1, kind: %s, metadata: {%s}, spec: {%s}}\n' "$@"; }
@@ -44,11 +45,22 @@ test_2_a_dry_run_prints_the_changes_and_makes_none() {
 	objects_apply tues 2
 	k delete api/orders apipolicy/{shops,labs,others} networkpolicy/team-ingress -n shop
 	versions >"$TMP/before"
-	restore --dry-run shop wso2-system
+	restore --replace --dry-run shop wso2-system
 	expect "context: $(k config current-context)" head -n 1 "$TMP/said"
 	said 'create '{'API shop/orders','APIPolicy shops','NetworkPolicy shop/team-ingress'} \
 		'replace '{'ConfigMap '{shop/orders,shop/hook,wso2-system/controller-config},'Secret shop/login','Security shop/keys'} \
 		'keep '{'ConfigMap '{shop/login,wso2-system/istio-ca-root-cert},'Secret shop/orders','APIPolicy company','NetworkPolicy shop/port'}', which differs from the backup'
+	versions | diff "$TMP/before" -
+}
+
+test_2b_without_an_option_changed_objects_stop_the_restore() {
+	versions >"$TMP/before"
+	fails restore shop 2>"$TMP/error"
+	expect '  ConfigMap shop/hook,  ConfigMap shop/orders,  Secret shop/login,  Security shop/keys' conflicts
+	grep -e '--missing .* --replace ' "$TMP/error"
+	fails restore --dry-run 2>"$TMP/error"
+	conflicts | grep 'APIPolicy company,.* Secret shop/orders,'
+	fails grep istio "$TMP/error"
 	versions | diff "$TMP/before" -
 }
 
@@ -59,11 +71,19 @@ test_3_missing_changes_no_existing_object() {
 }
 
 test_4_a_namespace_gets_back_only_what_its_objects_name() {
-	restore shop
+	restore --replace shop
 	expect 'mond mond mond' values configmap/{orders,hook} secret/login
 	expect 'tues tues' values configmap/login secret/orders
 	expect 10.2.0.0/16 k get apipolicy company -o 'jsonpath={..allow[0]}'
 	expect 2 k get networkpolicy port -n shop -o 'jsonpath={.spec..port}'
+}
+
+test_4b_without_an_option_an_unchanged_object_keeps_its_new_annotation() {
+	k annotate security keys -n shop example.com/owner=ann
+	k delete api orders -n shop
+	restore shop
+	grep -x 'create API shop/orders' "$TMP/said"
+	expect ann k get security keys -n shop -o 'jsonpath={.metadata.annotations.example\.com/owner}'
 }
 
 test_5_another_installation_needs_force() {
@@ -78,7 +98,7 @@ test_5_another_installation_needs_force() {
 	# Without --context, this configuration reaches no cluster.
 	context=$(k config current-context)
 	k config view --raw -o json | jq '.["current-context"] = "gone"' >"$TMP/kubeconfig"
-	KUBECONFIG=$TMP/kubeconfig restore --force --context "$context"
+	KUBECONFIG=$TMP/kubeconfig restore --force --replace --context "$context"
 	grep -x 'replace Secret wso2-system/apim-api-keys' "$TMP/said"
 	expect 'mond mond' values configmap/login secret/orders
 }
@@ -93,8 +113,10 @@ test_6_the_operators_namespace_returns_with_its_protections() {
 }
 
 test_7_wrong_arguments_are_refused() {
-	fails restore --replace 2>"$TMP/error"
-	grep 'there is no option --replace' "$TMP/error"
+	fails restore --overwrite 2>"$TMP/error"
+	grep 'there is no option --overwrite' "$TMP/error"
+	fails restore --missing --replace 2>"$TMP/error"
+	grep 'pass only one of them' "$TMP/error"
 	fails restore --context --force 2>"$TMP/error"
 	grep 'context needs a name' "$TMP/error"
 	k get configmaps -n shop -o json >"$TMP/list.json"
@@ -124,7 +146,9 @@ test_9_missing_brings_back_no_record_of_a_portal_that_has_data() {
 	expect "$(printf '%s\n' {configmap,secret}/portal-people "$kept" | sort)" portal_objects
 	expect "$((${#deleted[@]} - 2))" grep -c '^skip ' "$TMP/said"
 
-	deploy/restore.sh --force "$released" wso2
+	fails deploy/restore.sh --force "$released" wso2 2>"$TMP/error"
+	grep '^  ConfigMap wso2/portal-tokens-.*, which the portal may have deleted on purpose' "$TMP/error"
+	deploy/restore.sh --force --replace "$released" wso2
 	portal_objects | diff "$TMP/all" -
 }
 
