@@ -7,7 +7,8 @@ metadata:
 data:
   # SET THIS. Gateway images are pushed to <dockerRegistry>/<namespace>.<api>. For a registry that speaks plain http, write
   # http:// in front, as in http://registry.example:5000/gateways. Its user and password: docker_secret_template.yaml.
-  # Images contain the APIs' documents, and Docker Hub makes new repositories public: see docs/registries.md#docker-hub.
+  # On Docker Hub, a first push creates a PUBLIC repository, with the API's documents, hooks and backend addresses. Unless anybody may
+  # read them, first set your account's default repository privacy to private: see docs/registries.md#docker-hub.
   dockerRegistry: docker.io/<your-user>
 
   # default: a Service of type LoadBalancer for each gateway. clusterIP: none is visible from outside. gateway, ingress, route, istio:

@@ -5,6 +5,9 @@ registry:
   address: ""
   # The address from which nodes pull, if they know the registry by another host, such as localhost:5001/apim.
   nodeAddress: ""
+  # Required if gateway images go to Docker Hub, which makes new repositories public by default. The images contain the APIs' documents,
+  # hooks and backend addresses. Set "private" once you have made the repositories private, or "public" if anybody may read them.
+  dockerHubRepositories: ""
   # The registry's namespace, if it runs in this cluster. The NetworkPolicy of builds then allows connections to it.
   namespace: ""
   username: ""

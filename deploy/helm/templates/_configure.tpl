@@ -14,6 +14,22 @@
   {{- end }}
 {{- end }}
 
+{{- /*
+Refuses a new installation whose gateway images, according to the ConfigMaps .maps, go to Docker Hub without the administrator's consent.
+lib/conf/registry.c has the same rules for the repository. Helm can also take over an installation, which is an upgrade.
+*/}}
+{{- define "apim.refuseDockerHub" }}
+  {{- $registry := dig "docker-registry-config" "data" dict .maps }}
+  {{- $repository := $registry.repositoryName | default (get .maps "controller-config").data.dockerRegistry | trim }}
+  {{- $host := $repository | trimPrefix "http://" | trimPrefix "https://" | splitList "/" | first | lower }}
+  {{- $hasOwnHost := and $registry.repositoryName (has (upper $registry.registryType) (list "GCR" "QUAY")) }}
+  {{- $isUser := and $host (not $hasOwnHost) (not (regexMatch `[.:]|^localhost$` $host)) }}
+  {{- $isHub := or $isUser (regexMatch `^((index|registry-1)\.)?docker\.io(:443)?$` $host) }}
+  {{- if and $isHub (not .Values.registry.dockerHubRepositories) .Release.IsInstall (not (lookup "v1" "ConfigMap" "wso2-system" "controller-config")) }}
+    {{- fail (printf "gateway images would go to %q on Docker Hub, where a first push creates a public repository with the API's documents, hooks and backend addresses: make the repositories private and set registry.dockerHubRepositories=private, or set it to public if anybody may read them (docs/registries.md#docker-hub)" $repository) }}
+  {{- end }}
+{{- end }}
+
 {{- /* The key registryHostOnNodes for the values under registry, or nothing. */}}
 {{- define "apim.hostOnNodes" }}
   {{- if and .address .nodeAddress }}

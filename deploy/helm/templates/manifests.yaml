@@ -1,7 +1,9 @@
 {{- /* The plain manifests are the only description of the objects. This template applies the values to them. */ -}}
 {{- $digests := .Files.Get "digests.yaml" | fromYaml }}
 {{- include "apim.refuseLoopback" .Values }}
-{{- $config := (get (include "apim.configMaps" . | fromJson) "controller-config").data }}
+{{- $maps := include "apim.configMaps" . | fromJson }}
+{{- include "apim.refuseDockerHub" (dict "maps" $maps "Values" .Values "Release" .Release) }}
+{{- $config := (get $maps "controller-config").data }}
 {{- $existing := append (.Values.existingNamespaces | default list) .Release.Namespace }}
 {{- range $path, $_ := .Files.Glob "manifests/*/*.yaml" }}
   {{- if not (or

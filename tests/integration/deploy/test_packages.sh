@@ -144,11 +144,27 @@ test_wrong_values_are_named() {
 		registry.nodeAddress=node registry.nodeAddress is "node": begin it with the registry's host
 		registry.nodeAddress=localhost:port registry.nodeAddress is "localhost:port"
 		registry.address=reg:5000/apim,registry.nodeAddress=localhost:5001 use localhost:5001/apim
+		registry.dockerHubRepositories=yes dockerHubRepositories
 		registry.namespace=harbor.svc namespace.*harbor.svc
 		config.dockerRegistry=k3d.localhost/apim config.dockerRegistry is "k3d.localhost/apim", a loopback address
 	END
 	helm template apim "$chart" --set registry.address=localhost.example/apim >/dev/null
 	helm template apim "$chart" --set registry.address=localhost:5001/apim,config.allowLoopbackRegistry=true >/dev/null
+}
+
+test_a_new_installation_on_docker_hub_needs_a_statement() {
+	local value new_form=configMaps.docker-registry-config
+	local render=(helm template apim "$chart" --set registry.address=r.example)
+	for value in registry.address={me,docker.io/me,https://index.docker.io/me/,registry-1.docker.io/me} config.dockerRegistry=me/gateways \
+		"$new_form.repositoryName=me" "$new_form.repositoryName=docker.io/me,$new_form.registryType=HTTPS" "registry.address=me,$new_form.registryType=QUAY"; do
+		fails "${render[@]}" --set "$value" 2>"$TMP/error"
+		grep 'on Docker Hub, .* registry.dockerHubRepositories=private' "$TMP/error"
+	done
+	for value in registry.address=me,{registry.dockerHubRepositories={private,public},config.dockerRegistry=r.example/gateways} \
+		registry.address=docker.io.example/me "$new_form.repositoryName=me,$new_form.registryType=quay"; do
+		"${render[@]}" --set "$value" >/dev/null
+	done
+	"${render[@]}" --set registry.address=me --is-upgrade >/dev/null
 }
 
 # Runs security-svc with the account and the variable of its Deployment, until it has started.
