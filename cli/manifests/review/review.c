@@ -1,7 +1,5 @@
 #include "cli/manifests/review/review.h"
 
-#include <string.h>
-
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
@@ -10,6 +8,7 @@
 #include "cli/manifests/cluster.h"
 #include "cli/manifests/review/changes.h"
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/release.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -68,22 +67,6 @@ static void service_result_report(void *arg, const struct plan *p)
 	changes_of_security(r, &s);
 }
 
-/* Reports an operator whose gateways must not run beside this version. Releases before 0.10.0 do
- * not state their version. */
-static void version_review(const struct review *r, const struct json *status)
-{
-	const char *version = json_get_str(json_get(status, "data"), CONF_STATUS_VERSION);
-	struct review of_status = *r;
-
-	of_status.object.name = CONF_STATUS;
-	if (status && (!version || strverscmp(version, APIM_PREVIOUS_VERSION) < 0))
-		review_add(&of_status, TOOLKIT_ERROR, "UpgradeNotSupported",
-			"the operator is older than " APIM_PREVIOUS_VERSION
-			", so its gateways would check less during an upgrade to " APIM_VERSION
-			"; upgrade to " APIM_PREVIOUS_VERSION
-			" first, with the apictl of that version (docs/how-to/upgrade.md#older-installations)");
-}
-
 void review_installation(struct arena *a, struct cluster *c, struct toolkit_diagnostics *ret)
 {
 	struct review r = { .cluster = c,
@@ -95,7 +78,7 @@ void review_installation(struct arena *a, struct cluster *c, struct toolkit_diag
 
 	c->runs_this_version =
 		str_eq(json_get_str(json_get(status, "data"), CONF_STATUS_VERSION), APIM_VERSION);
-	version_review(&r, status);
+	release_review_operator(&r);
 	if (!c->runs_this_version)
 		changes_of_installation(&r);
 	cluster_run_services(c, service_result_report, &r);
@@ -130,6 +113,7 @@ void review_gateway(
 	checks_report(&r, p, COND_DOCUMENT_WARNINGS);
 	if (build.is_compiled)
 		warnings_report(&r, &in, &build);
+	release_review_gateway(&r, &in);
 	if (root.kind == KIND_API && !c->runs_this_version)
 		changes_of_api(&r, &in, build.contract);
 }
