@@ -95,7 +95,7 @@ test_6_the_values_for_clouds_are_valid() {
 
 test_7_an_existing_installation_on_docker_hub_needs_no_statement() {
 	upgrade --set registry.address=docker.io/me --dry-run=server >/dev/null
-	render --set registry.address=docker.io/me --dry-run=server >/dev/null
+	render --set registry.address=docker.io/me --dry-run=server --take-ownership >/dev/null
 }
 
 # An earlier chart with only the configuration, and what security-svc and the watcher need.
