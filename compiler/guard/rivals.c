@@ -254,17 +254,21 @@ static bool pair_shares_backend(const struct backend_route *own, const struct ba
 		       (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING));
 }
 
+/* Returns whether the two can have one path at one backend, although the callers' paths differ. */
+static bool pair_may_meet(const struct backend_route *own, const struct backend_route *other)
+{
+	return own != other && pair_shares_backend(own, other) &&
+	       (route_has_backend_path(own) || route_has_backend_path(other) ||
+		       !str_eq(own->prefix, other->prefix));
+}
+
 /* Returns false only if no call of `own` can reach `other`, whose path overlaps. This merely keeps
  * the contract small, because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
 	const unsigned int withheld = pair_has_listed_route(own, other) ? other->withheld : 0;
 
-	if (own == other || !(own->methods & (other->methods | withheld)) ||
-		!pair_shares_backend(own, other))
-		return false;
-	return route_has_backend_path(own) || route_has_backend_path(other) ||
-	       !str_eq(own->prefix, other->prefix);
+	return own->methods & (other->methods | withheld) && pair_may_meet(own, other);
 }
 
 static bool route_takes_rest(const struct backend_route *r)
@@ -466,6 +470,18 @@ static void refused_paths_add(struct arena *a, const struct backend_route *own, 
 	}
 }
 
+/* Returns whether a POST that names another method could run as `other`, past its guards. The
+ * gateway itself compares the methods of the caller's path. */
+static bool override_loses_access(
+	const struct search *s, const struct backend_route *own, const struct backend_route *other)
+{
+	if (own->op->method != METHOD_POST || other->methods == METHOD_POST ||
+		own->callers_path == other->callers_path || !pair_may_meet(own, other))
+		return false;
+	return !other->op || pair_loses_access(&(struct guard_pair){
+				     other->model, own->model, other->op, own->op, s->settings });
+}
+
 /* Returns the rivals of a route, or NULL if it has none. */
 static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
 {
@@ -489,6 +505,11 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 		if (is_listed || pair_check(s, own, other))
 			vec_add(s->a, &found, &other->path);
 	}
+	vec_foreach (const struct backend_route *, other, &others)
+		if (!own->op->contract.reaches_stricter_method &&
+			override_loses_access(s, own, other) &&
+			!paths_contain(&found, &other->path))
+			own->op->contract.reaches_stricter_method = true;
 	refused_paths_add(s->a, own, &found);
 	if (found.n == 0)
 		return NULL;

@@ -145,7 +145,7 @@ unsigned int method_overrides_in_body(const struct routed_call *call)
 {
 	/* Rails sends _method=post for a link that posts. */
 	unsigned int allowed = METHOD_POST;
-	bool needs_search = false;
+	bool needs_search = call->operation->reaches_stricter_method;
 	struct route route;
 
 	route_find(call->table, call->target, &route);

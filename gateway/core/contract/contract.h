@@ -356,6 +356,8 @@ struct contract_operation {
 	bool secured;
 	/* An accepted revision has lost one of its guards, so the gateway refuses all calls. */
 	bool is_refused;
+	/* This POST reaches a path at the backend whose other methods admit fewer callers. */
+	bool reaches_stricter_method;
 	bool identifies_callers; /* it is open, but checks the credentials that are sent */
 	bool optional;		 /* a verified client certificate is enough */
 	size_t *issuers;	 /* indices into contract.issuers that this operation accepts */

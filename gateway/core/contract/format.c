@@ -106,6 +106,7 @@ static const struct row operation_rows[] = {
 	{ "backends", ROW_TEXT, ALL(backends, 2 * CONTRACT_MAX_TARGETS) },
 	{ "secured", ROW_FLAG, ONE(secured), REQUIRED },
 	{ "refused", ROW_FLAG, ONE(is_refused) },
+	{ "reachesStricterMethod", ROW_FLAG, ONE(reaches_stricter_method) },
 	{ "identifyCallers", ROW_FLAG, ONE(identifies_callers) },
 	{ "signIn", ROW_WORD, ONE(sign_in), WORDS(sign_ins, "required or skipped") },
 	{ "ending", ROW_NUMBER, ONE(ending), RANGE(1, PATH_ENDS_BARE | PATH_ENDS_IN_SLASH) },

@@ -57,6 +57,22 @@ def delete_status(gateway, path, headers=None):
     return call(gateway, path, {"Content-Type": FORM} | (headers or {}), "POST", "_method=DELETE").status
 
 
+@pytest.mark.story
+def a_body_cannot_name_a_method_that_is_guarded_at_its_backend_path(world, _):
+    gateway, edit = serve(world, False)
+    guarded, post = {"path": "/v/{id}", "methods": ["DELETE"]}, {"methods": ["POST"], "open": True}
+    edit(
+        guarded,
+        post | {"path": "/alias/{id}", "backendPath": "/v/{id}"},
+        post | {"path": "/other/{id}", "backendPath": "/w/{id}"},
+    )
+    assert [delete_status(gateway, path) for path in ("/alias/1", "/other/1")] == [400, 200]
+    assert call(gateway, "/alias/1", {"Content-Type": FORM}, "POST", "a=b").status == 200
+    edit(guarded | {"backendPath": "/w/{id}"}, post | {"path": "/w/{id}"})
+    assert delete_status(gateway, "/w/1") == 400
+    return gateway
+
+
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
 def a_body_may_name_only_a_method_with_the_same_guards(world, _, is_member):
     gateway, edit = serve(world, is_member)
