@@ -9,11 +9,18 @@ static bool scheme_is_certificate(const struct model_name *n)
 	return str_eq(n->scheme, "mutualTLS");
 }
 
-static bool entry_has_scheme(const struct model_security *list, size_t entry, const char *name)
+/* Returns whether the entry has the scheme with at least its scopes. */
+static bool entry_has_scheme(
+	const struct model_security *list, size_t entry, const struct model_name *scheme)
 {
-	vec_foreach (const struct model_name *, n, &list->names)
-		if (n->entry == entry && str_eq(n->name, name))
+	vec_foreach (const struct model_name *, n, &list->names) {
+		bool is_enough = n->entry == entry && str_eq(n->name, scheme->name);
+
+		vec_foreach (const char *, scope, &scheme->scopes)
+			is_enough = is_enough && vec_has_str(&n->scopes, scope);
+		if (is_enough)
 			return true;
+	}
 	return false;
 }
 
@@ -37,7 +44,7 @@ static bool entry_has_substitute(const struct model_security *list, size_t entry
 			n_i + 1 < list->names.n ? list->names.at[n_i + 1] : NULL;
 
 		is_substitute &= !scheme_is_certificate(n) &&
-				 (!is_combined || entry_has_scheme(list, entry, n->name));
+				 (!is_combined || entry_has_scheme(list, entry, n));
 		if (next && next->entry == n->entry)
 			continue;
 		if (is_substitute)

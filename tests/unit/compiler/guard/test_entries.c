@@ -165,6 +165,7 @@ static void a_declared_client_certificate_must_be_verified(void **state UNUSED)
 		{ "", UNVERIFIED, NEEDS("{users: [], cert: []}") },
 		{ RULES(""), UNVERIFIED, NEEDS("cert: []") },
 		{ RULES(""), UNVERIFIED, NEEDS("{users: [], cert: []}, partner: []") },
+		{ RULES(""), UNVERIFIED, NEEDS("{users: [], cert: []}, users: [admin]") },
 		{ RULES(""), "", NEEDS("cert: [], users: []") },
 		{ RULES(""), "", NEEDS("{users: [], cert: []}, users: []") },
 		{ RULES(X("security: [users]")), "", NEEDS("{users: [], cert: []}") },
