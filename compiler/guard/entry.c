@@ -1,5 +1,7 @@
 #include "compiler/guard/entry.h"
 
+#include <string.h>
+
 #include "compiler/setting/merge.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/auth/claim_rule.h"
@@ -109,9 +111,17 @@ const struct entry_kind entries_of_claims = {
 
 /* ---- address ranges ---- */
 
+/* The list must admit all addresses of each family that it admits at all. */
 static bool allow_is_lifted(const struct json *value)
 {
-	return json_has_str(json_get(value, "allow"), "0.0.0.0/0");
+	const struct json *allow = json_get(value, "allow");
+
+	if (!json_has_str(allow, "0.0.0.0/0"))
+		return false;
+	json_foreach (range, allow)
+		if (json_is_str(range) && strchr(json_str(range), ':'))
+			return json_has_str(allow, "::/0");
+	return true;
 }
 
 static bool deny_is_lifted(const struct json *value)

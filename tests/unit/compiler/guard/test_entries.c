@@ -74,6 +74,7 @@ static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSE
 		{ RULES(T(BANNED) X("sourceRanges: {deny: []}") X(OFFICE)), .message = "" },
 		{ RULES(T(BANNED) X(ANYWHERE)), .message = "" },
 		{ RULES(T(BANNED) X("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "" },
+		{ RULES(T("sourceRanges: {deny: ['::1']}") X("sourceRanges: {allow: [0.0.0.0/0, '::/64']}")), .message = "\"deny\" would not apply" },
 		{ RULES(T(BANNED) T("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "\"deny\" would not apply" },
 		/* This list admits no address that the other one denies. */
 		{ RULES(T(BANNED) X("sourceRanges: {allow: [192.0.2.0/24]}")), .message = "" },
