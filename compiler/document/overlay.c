@@ -201,7 +201,8 @@ static bool target_names_operations(const struct jsonpath *target)
 	static const struct reader newest = { .has_query = true };
 	const char *method = jsonpath_name_at(target, 2);
 
-	if (!str_eq(jsonpath_name_at(target, 0), "paths") || !jsonpath_name_at(target, 1))
+	if (!jsonpath_is_singular(target) || !str_eq(jsonpath_name_at(target, 0), "paths") ||
+		!jsonpath_name_at(target, 1))
 		return false;
 	return !method ||
 	       (model_method_of(&newest, method) != METHOD_OTHER && !jsonpath_name_at(target, 3));

@@ -21,8 +21,10 @@ struct jsonpath_node {
 const struct jsonpath *jsonpath_parse(
 	struct arena *a, const char *text, struct err *err) MUST_CHECK;
 
-/* Returns the member's name in segment i of a query that selects at most one value. Returns NULL
- * for any other query or segment. */
+/* Returns whether the query selects at most one value. */
+bool jsonpath_is_singular(const struct jsonpath *path);
+
+/* Returns the name of the one member that segment i selects, or NULL for any other segment. */
 const char *jsonpath_name_at(const struct jsonpath *path, size_t i);
 
 /* Returns the selected nodes (struct jsonpath_node *), possibly with duplicates. The work and

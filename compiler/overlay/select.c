@@ -351,13 +351,19 @@ struct vec jsonpath_select(
 	return nodes;
 }
 
+bool jsonpath_is_singular(const struct jsonpath *path)
+{
+	return path->is_singular;
+}
+
 const char *jsonpath_name_at(const struct jsonpath *path, size_t i)
 {
-	const struct query_segment *segment = path->is_singular ? path->first : NULL;
+	const struct query_segment *segment = path->first;
 
 	for (; segment && i > 0; i--)
 		segment = segment->next;
-	const struct selector *only = segment ? segment->selectors.at[0] : NULL;
+	const bool is_one = segment && !segment->is_descendant && segment->selectors.n == 1;
+	const struct selector *only = is_one ? segment->selectors.at[0] : NULL;
 
 	return only && only->kind == SELECTOR_NAME ? only->name : NULL;
 }

@@ -81,6 +81,7 @@ static void an_action_that_adds_a_guard_must_select_something(void **state UNUSE
 		MISSES(".*', update: {x-apim-hidden: true}"),
 		MISSES("', update: {get: {x-wso2-disable-security: false}}"),
 		MISSES(".get.security', update: [login: [hr]]"),
+		MISSES(".*.security[*]', update: {login: [hr]}"),
 		MISSES(".get[\"x-apim-claims\"]', copy: $.o"),
 	};
 	static const char *const others[] = {
