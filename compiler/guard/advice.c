@@ -122,6 +122,15 @@ static const char *list_add(struct arena *a, const char *list, const char *word,
 	return list ? arena_printf(a, "%s%s%s", list, word, item) : item;
 }
 
+/* Returns the path of a rule that sets the guard's field for `lax`, but not for `strict`. */
+static const char *own_rule_find(const struct guard_pair *pair, const struct guard *g)
+{
+	const struct model_rule *rule = guard_find_rule(pair->lax, g->field, g->member);
+
+	return rule && !rule->is_route && !operation_has_rule(pair->strict, rule) ? rule->place.path
+										  : NULL;
+}
+
 void loss_add(struct loss *loss, const struct guard_pair *pair, const struct guard *g,
 	const char *lacking)
 {
@@ -134,6 +143,8 @@ void loss_add(struct loss *loss, const struct guard_pair *pair, const struct gua
 	vec_add(a, &loss->fields, arena_dup(a, g->advice->field));
 	loss->lacking = list_add(a, loss->lacking, " and ", lacking);
 	loss->lifting = list_add(a, loss->lifting, ", ", lifting_line(pair, g));
+	if (g->entries && pair->lax->route && !loss->rule)
+		loss->rule = own_rule_find(pair, g);
 	if (g->entries && !g->entries->lifted_part)
 		loss->has_other_entries |= setting_has_entries(
 			json_path(own_entries_add(pair, g, NULL), g->member, NULL));
@@ -152,7 +163,7 @@ static bool strict_is_second_entry(const struct guard_pair *pair)
 const char *loss_describe_remedy(const struct guard_pair *pair, const struct loss *loss)
 {
 	struct arena *a = pair->lax_model->reader.a;
-	const char *holder = operation_holder_text(a, pair->lax);
+	const char *holder = loss->rule ? loss->rule : operation_holder_text(a, pair->lax);
 	const char *lifting = arena_printf(a, "%s%s", loss->lifting,
 		loss->has_other_entries ? ", and restate its other entries in a later rule" : "");
 

@@ -10,6 +10,7 @@ struct loss {
 	const char *lacking;
 	const char *keeping;
 	const char *lifting;
+	const char *rule;	/* the rule that replaces the route's value, or NULL */
 	bool has_other_entries; /* the lifting line would also drop entries of `lax` itself */
 };
 

@@ -110,19 +110,6 @@ static void loss_warn(const struct sources *s, struct place lost, const char *na
 		name, origin_path(s, s->origins.at[0]));
 }
 
-/* An author may be unable to edit the document, and then needs a rule to lift its guard. */
-static const char *wider_remedy(const struct sources *s, const struct model_rule *weak)
-{
-	struct arena *a = s->m->reader.a;
-	const char *text =
-		"to keep it, repeat it there or in a later, narrower rule; to lift it, remove it here";
-
-	if (weak)
-		return text;
-	return arena_printf(a, "%s, or put %s into %s before that one", text,
-		guard_lifting_line(a, s->row->field), operation_holder_text(a, s->op));
-}
-
 /* Says how a source that is not wider lifts the entry. */
 static const char *lifting_describe(const struct sources *s, const struct setting_origin *strong)
 {
@@ -140,17 +127,39 @@ static const char *lifting_describe(const struct sources *s, const struct settin
 	return arena_printf(a, "put a rule with the same match and %s before that one", line);
 }
 
-static const char *entry_remedy(const struct sources *s, const struct setting_origin *weak,
-	const struct setting_origin *strong)
+/* Returns the merged value of source i and of the weaker ones whose entries it must keep. */
+static const struct json *needed_merge(const struct sources *s, size_t i)
+{
+	const struct json *needed = NULL;
+
+	for (size_t k = i; k < s->origins.n; k++) {
+		const struct setting_origin *o = s->origins.at[k];
+
+		needed = policy_merge(s->m->reader.a, s->row, o->place.at, needed);
+		if (setting_lifts_entries(s->row, o->place.at))
+			break;
+	}
+	return needed;
+}
+
+static const char *entry_remedy(
+	const struct sources *s, size_t i, const struct setting_origin *strong)
 {
 	struct arena *a = s->m->reader.a;
+	const struct setting_origin *weak = s->origins.at[i];
+	const struct json *needed = needed_merge(s, i);
 
-	if (reach_exactly(s, strong->rule, weak->rule) == REACH_WIDER)
-		return wider_remedy(s, weak->rule);
-	const struct json *both = policy_merge(a, s->row, weak->place.at, strong->place.at);
-
-	return arena_printf(a, "to keep it, write %s there; to lift it, %s",
-		advice_keeping_line(a, s->guard, both), lifting_describe(s, strong));
+	if (reach_exactly(s, strong->rule, weak->rule) != REACH_WIDER)
+		return arena_printf(a, "to keep it, write %s there; to lift it, %s",
+			advice_keeping_line(
+				a, s->guard, policy_merge(a, s->row, needed, strong->place.at)),
+			lifting_describe(s, strong));
+	return arena_printf(a,
+		"to keep it, repeat it there, or add a last rule with match: \"%s %.200s\" and %s; "
+		"to lift it, remove it here, or write %s in that rule",
+		method_name(s->op->method), s->op->template,
+		advice_keeping_line(a, s->guard, policy_merge(a, s->row, strong->place.at, needed)),
+		guard_lifting_line(a, s->row->field));
 }
 
 /* ---- entries ---- */
@@ -217,7 +226,7 @@ static void entries_check(const struct sources *s)
 
 			if (dropper)
 				loss_refuse(s, place_get(r, weak->place, key), name, dropper,
-					entry_remedy(s, weak, dropper));
+					entry_remedy(s, i, dropper));
 		}
 	}
 }
@@ -248,8 +257,13 @@ static void scope_refuse(
 {
 	const struct setting_origin *strong = s->origins.at[0];
 
-	if (lost && reach_by_width(s, strong->rule, weak) == REACH_WIDER)
-		loss_refuse(s, p, lost, strong, wider_remedy(s, weak));
+	if (!lost || reach_by_width(s, strong->rule, weak) != REACH_WIDER)
+		return;
+	/* An author may be unable to edit the document, and then needs a rule to lift its scope. */
+	loss_refuse(s, p, lost, strong,
+		arena_printf(s->m->reader.a,
+			"to keep it, repeat it there or in a later, narrower rule; to lift it, remove it here%s",
+			weak ? "" : ", or put a rule with scopes: [] before that one"));
 }
 
 static void headers_compare(const struct sources *s, const struct setting_origin *weak)

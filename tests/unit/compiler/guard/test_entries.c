@@ -60,6 +60,7 @@ static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSE
 		{ RULES(T(ADMIN) X(BOTH)), .message = "" },
 		{ RULES(T(ADMIN) X("claims: {}") X(MFA)), .message = "" },
 		{ RULES(T(ADMIN) X(USER)), .message = "" },
+		{ RULES(ALL("claims: {org: [a]}") T(ADMIN) X(MFA)), .message = "write claims: {\"org\":[\"a\"],\"roles\":[\"admin\"],\"amr\":[\"mfa\"]} there" },
 		{ RULES(T(BOTH) X(USER)), .message = "\"amr\" would not apply" },
 		{ RULES(T(ADMIN) X("claims: {roles: []}")), .message = "spec.operations[1].claims: " },
 		{ RULES(T(ADMIN) X(MFA ", hidden: true")), .message = "" },
@@ -90,7 +91,7 @@ static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSE
 static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void **state UNUSED)
 {
 	static const struct example examples[] = {
-		{ RULES(X(ADMIN) ALL(USER)), .message = "repeat it there or in a later, narrower rule" },
+		{ RULES(X(ADMIN) ALL(USER)), .message = "add a last rule with match: \"GET /x\" and claims: {\"roles\":[\"admin\"]}" },
 		{ RULES(X(ADMIN) ALL("claims: {}")), .message = "\"roles\" would not apply" },
 		{ RULES(X(ADMIN) ALL("claims: {}") X(MFA)), .message = "\"roles\" would not apply, because spec.operations[1]" },
 		{ RULES(T(OFFICE) ALL(ANYWHERE)), .message = "\"allow\" would not apply" },
@@ -102,7 +103,7 @@ static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void 
 		{ RULES(T(ADMIN) X(USER) "{match: /x/*, claims: {roles: [user], amr: [mfa]}}"), .message = "" },
 		{ RULES(X(REQUEST("fromClaims: {X-User: sub}")) T(REQUEST("set: {x_user: root}"))), .message = "\"X-User\" would not apply" },
 		{ RULES(T(REQUEST("fromClaims: {X-User: sub}")) X(REQUEST("set: {X-User: root}"))), .message = "" },
-		{ RULES(ALL("claims: {}")), "or put claims: {} into a rule with match: \"GET /x\"", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
+		{ RULES(ALL("claims: {}")), "or write claims: {} in that rule", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
 	};
 
 	examples_check(examples, ARRAY_LEN(examples), PATHS);
@@ -117,7 +118,7 @@ static void a_narrower_route_keeps_changes_or_lifts_each_entry(void **state UNUS
 		  "or make it an exception with claims: {}, and restate its other entries in a later rule" },
 		{ RULES("") ROUTES(WIDE(ADMIN) NARROW(BOTH)), .message = "" },
 		{ RULES(BELOW(MFA)) ROUTES(WIDE(ADMIN) NARROW("claims: {}")), .message = "" },
-		{ RULES(BELOW(MFA)) ROUTES(WIDE(ADMIN) NARROW("retries: 1")), .message = "lacks the claim \"roles\"" },
+		{ RULES(BELOW(MFA)) ROUTES(WIDE(ADMIN) NARROW("open: true")), .message = "[\"mfa\"]} to spec.operations[0], or" },
 		{ RULES("") ROUTES(WIDE("claims: {a: [x], b: [x]}") NARROW("claims: {a: [y]}")), .message = "lacks the claim \"b\"" },
 		{ RULES("") ROUTES(WIDE(ADMIN) NARROW(MFA ", backends: [{url: 'http://web'}]")), .message = "lacks the claim \"roles\"" },
 		{ RULES(ALL(ADMIN)) ROUTES(WIDE(MFA)), .message = "to lift it, write claims: {}, and restate the other entries in a rule" },
