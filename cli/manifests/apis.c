@@ -246,10 +246,11 @@ static void drain_check(struct api_checker *k)
 					: ""));
 }
 
+/* An empty object stands in for a ConfigMap that the files lack. */
 static bool controller_config_is_given(const struct inputs *in)
 {
-	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns,
-		       conf_object_name(CONF_CONTROLLER)) != NULL;
+	return json_first(world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns,
+		       conf_object_name(CONF_CONTROLLER))) != NULL;
 }
 
 /* Reports whether the problem would also occur in the real cluster. That cluster may have objects
