@@ -650,9 +650,9 @@ def listed_securities_keep_the_distinctions_of_the_document(world, _, is_member)
     openapi = document(world, "/any", paths=paths, components={"securitySchemes": schemes})
     gateway = serve(world, openapi, is_member, security=["staff", "jobs", "hooks", "partner"])
     user, job, hook = token(world), {"X-jobs": KEY}, {"X-hooks": "key-of-the-hook"}
-    admitted = {"/user": [user], "/job": [job], "/both": [], "/keys": [], "/any": [user, job, hook]}
+    admitted = {"/user": [user], "/job": [job], "/both": [], "/keys": [], "/any": [user, job, hook, PASSWORD]}
     rows = [
-        (path, caller, 200 if caller in [*callers, PASSWORD] else 401)
+        (path, caller, 200 if caller in callers else 401)
         for path, callers in admitted.items()
         for caller in (user, job, hook, PASSWORD)
     ]

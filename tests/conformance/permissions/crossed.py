@@ -57,7 +57,11 @@ def the_table_has_every_kind_of_credential_and_every_guard(*_):
     assert constants - crossed == {"CERTIFICATE", "SESSION"}, (
         "add the kind to permissions/model.py; only certificates and sessions are modes"
     )
-    settings = set(re.findall(r'^\t\{ "(x-[\w-]+)",[^,]*\bGUARDS\b', (ROOT / "compiler/extension.c").read_text(), re.M))
+    rows = (ROOT / "compiler/guard/table.c").read_text().split("\n\t{ ")[1:]
+    lists = re.compile(r"\.entries|GUARD_IS_SCOPE|GUARD_OF_RATE")
+    fields = {re.search(r'\.field = "(\w+)"', row)[1] for row in rows if lists.search(row.partition(" },")[0])}
+    named = re.findall(r'^\t\{ "(x-[\w-]+)",.*?\.field = "(\w+)"', (ROOT / "compiler/extension.c").read_text(), re.M)
+    settings = {extension for extension, field in named if field in fields}
     used = {name for extensions in (*GUARDS.values(), *MODES.values()) for name in extensions}
     assert settings - used == {"x-apim-headers", "x-apim-rate-limits"}, (
         "add the guard to permissions/table.py if it decides who may call"

@@ -47,7 +47,7 @@ def a_header_from_the_request_replaces_that_of_the_caller(world, _, is_member):
             assert [headers.get_all(name) for name in EVERY] == [[value] for value in expected], fields
             assert "forged" not in headers.values()
     headers = received(gateway, "--http1.1", "/shop/other/x", *forged)
-    assert (headers["X-Forwarded-For"], headers["X-Uri"]) == ("127.0.0.1", "forged")
+    assert (headers["X-Forwarded-For"], headers["X-Uri"]) == ("127.0.0.1", None)
     for host in "a.test?x", "user@a.test":
         assert "X-Url" not in received(gateway, "--http1.1", target, f"-HHost: {host}", "-HX-Url: forged")
     edit(ALL)
