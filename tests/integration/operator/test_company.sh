@@ -34,7 +34,7 @@ test_1_inherited_labels_satisfy_an_admission_policy() {
 	put RateLimiting few blue '{type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 7}}'
 	put RateLimiting many green '{type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 70}}'
 	for object in api/store security/login ratelimiting/few; do eventually has_problem "$object" config.inheritedLabels; done
-	k create configmap controller-config -n wso2-system --from-literal=inheritedLabels=team
+	k patch configmap controller-config -n wso2-system -p 'data: {inheritedLabels: team}'
 	eventually expect 'blue green' k get deployment store stall -o 'jsonpath={.items[*].spec.template.metadata.labels.team}'
 	k wait --for=condition=Ready --timeout="${PATIENCE}s" security/login ratelimiting/few ratelimiting/many
 	exists service mgw-replicas
@@ -89,6 +89,7 @@ test_4_the_remedy_for_a_limit_range_works() {
 }
 
 install_operator
+configure_unset_keys
 k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {x-wso2-disable-security: true}}}}' >/dev/null || exit 1
 k create secret generic apim-api-keys -n wso2-system --from-literal=key="$(printf '%032d' 0)" >/dev/null || exit 1
