@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Calls the REST API of the local cluster's portal. Source this file after ../lib.sh.
 
-portal() { curl -skf --max-time 10 --noproxy '*' --resolve "wso2apim:32001:$(node_ip 1)" "${@:2}" "https://wso2apim:32001$1"; }
+portal() { curl -sSkf --max-time 10 --noproxy '*' --resolve "wso2apim:32001:$(node_ip 1)" "${@:2}" "https://wso2apim:32001$1"; }
 rest() { portal "$1" -H "Authorization: Bearer $rest_token" -H 'Content-Type: application/json' "${@:2}"; }
 store() { rest "/api/am/store/v1/$1" "${@:2}"; }
 
