@@ -328,10 +328,12 @@ void pair_judge(const struct guard_pair *pair, enum relation relation)
 		operation_add_header_source(pair->lax_model, pair->lax, strict);
 	if (!errors_report(pair, relation))
 		minor_losses_report(pair, relation);
-	/* Nobody has lifted the guard that `strict` has lost, so it still covers `lax`. */
-	if (strict->stricter && pair->lax_model->reader.is_accepted_revision)
-		(void)errors_report(&(struct guard_pair){ strict->stricter_model, pair->lax_model,
-					    strict->stricter, pair->lax, pair->settings },
+	if (!strict->stricter || !pair->lax_model->reader.is_accepted_revision)
+		return;
+	/* Nobody has lifted the guards that `strict` has lost, so they still cover `lax`. */
+	vec_foreach (const struct stricter *, s, strict->stricter)
+		(void)errors_report(&(struct guard_pair){ s->model, pair->lax_model, s->op,
+					    pair->lax, pair->settings },
 			relation);
 }
 

@@ -139,18 +139,28 @@ static struct model_operation *writable(const struct model_operation *op)
 
 void operation_refuse(struct model *m, const struct model_operation *op)
 {
-	operation_refuse_for(m, op, NULL, NULL);
+	m->n_refused += !op->contract.is_refused;
+	writable(op)->contract.is_refused = true;
 }
 
 void operation_refuse_for(struct model *m, const struct model_operation *op,
 	struct model *stricter_model, const struct model_operation *stricter)
 {
-	if (op->contract.is_refused && (op->stricter || !stricter))
-		return;
+	struct arena *a = m->reader.a;
+
+	if (!op->stricter)
+		writable(op)->stricter = arena_alloc(a, sizeof(struct vec));
+	/* Each lookup of a removed operation makes a new one, so addresses do not identify it. */
+	vec_foreach (const struct stricter *, known, op->stricter)
+		if (known->model == stricter_model && known->op->method == stricter->method &&
+			str_eq(known->op->template, stricter->template))
+			return;
+	struct stricter *added = arena_alloc(a, sizeof(*added));
+
+	*added = (struct stricter){ stricter_model, stricter };
+	vec_add(a, op->stricter, added);
 	m->n_refused++;
 	writable(op)->contract.is_refused = true;
-	writable(op)->stricter = stricter;
-	writable(op)->stricter_model = stricter_model;
 }
 
 void operation_refuse_part(struct model *m, const struct model_operation *op, const char *template)

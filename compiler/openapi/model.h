@@ -193,12 +193,16 @@ struct model_operation {
 	struct vec twins;		    /* struct model_operation *: joined with this one */
 	struct vec examples; /* struct contract_example *: they answer instead of an endpoint */
 	struct operation_bodies *bodies; /* body.c; NULL: not validated */
-	/* If contract.is_refused: an operation whose guard it has lost, or NULL. */
-	const struct model_operation *stricter;
-	struct model *stricter_model;
+	/* If contract.is_refused: those whose guards it has lost (struct stricter *), or NULL. */
+	struct vec *stricter;
 	struct vec refused_templates; /* const char *: see operation_refuse_part */
 	/* The wider operations at its backend (see guard/trusted_headers.h), or NULL. */
 	struct vec *header_sources;
+};
+
+struct stricter {
+	struct model *model;
+	const struct model_operation *op;
 };
 
 static inline bool operation_takes_undocumented(const struct model_operation *op)

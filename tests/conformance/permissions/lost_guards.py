@@ -39,6 +39,16 @@ FAULTS = {
         {"GET /a/b/x": 403, "GET /a/b/c/x": 403},
         [route("/a/*", scopes=["admin"]), route("/a/b/*"), route("/a/b/c/*")],
     ),
+    "a route below two faulty ones": Fault(
+        'lacks the scope "admin"',
+        {"GET /a/b/c/d/x": 403},
+        [
+            route("/a/*", scopes=["admin"]),
+            route("/a/b/*", claims={"sub": ["ann"]}),
+            route("/a/b/c/*"),
+            route("/a/b/c/d/*", claims={"sub": ["ann"]}),
+        ],
+    ),
     "a removed header": Fault(
         'lacks the rule for the request header "X-User"',
         {"GET /a/b/x": 403},
