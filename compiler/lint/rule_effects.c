@@ -27,8 +27,9 @@ struct row_check {
 
 /* What has become of a value, or of a member of it, at one operation. */
 struct outcome {
-	const struct json *remainder; /* the part that no stronger source replaces, or NULL */
-	const struct json *merged;    /* the value that applies there, or NULL */
+	const struct json *remainder;	 /* the part that no stronger source replaces, or NULL */
+	const struct json *merged;	 /* the value that applies there, or NULL */
+	const struct model_rule *winner; /* the rule that replaces the value there, or NULL */
 };
 
 /* What has become of a rule's setting at all of its operations. */
@@ -118,8 +119,8 @@ static struct place replaced_part_find(struct reader *r, struct place p, const s
 			continue;
 		vec_foreach (const struct outcome *, o, outcomes)
 			outcome_add(r->a, &inner,
-				(struct outcome){
-					part_get(o->remainder, part), part_get(o->merged, part) });
+				(struct outcome){ part_get(o->remainder, part),
+					part_get(o->merged, part), o->winner });
 		const struct place replaced = replaced_part_find(r, at, &inner);
 
 		if (replaced.at)
@@ -179,7 +180,8 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 	/* A later rule restates the entries that are not meant to be lifted. */
 	if (remainder == use.value || setting_lifts_entries(c->row, use.value))
 		return false;
-	outcome_add(c->a, &fate->outcomes, (struct outcome){ remainder, s->merged });
+	outcome_add(c->a, &fate->outcomes,
+		(struct outcome){ remainder, s->merged, winner_find(s, own) });
 	fate->winner = fate->winner ? fate->winner : winner_find(s, own);
 	return true;
 }
@@ -217,7 +219,8 @@ static void fate_add_future(
 
 	vec_foreach (const struct setting_origin *, o, &s->origins)
 		if (o->rule == rule) {
-			outcome_add(c->a, &fate->outcomes, (struct outcome){ o->value, s->merged });
+			outcome_add(c->a, &fate->outcomes,
+				(struct outcome){ o->value, .merged = s->merged });
 			fate->winner = winner_find(s, o);
 		}
 }
@@ -255,16 +258,25 @@ static bool rule_is_wider(const struct model_rule *x, const struct model_rule *y
 	return rule_covers(x, y) && !rule_covers(y, x);
 }
 
-/* Returns whether a wider rule replaces a guard that has no parts, such as `hidden`.
- * guard/sources.c judges the other guards. */
-static bool guard_is_overrun(
-	const struct row_check *c, const struct model_rule *rule, const struct model_rule *winner)
+/* Returns a wider rule that replaces a guard without parts, such as `hidden`, at any operation.
+ * Returns NULL if there is none. guard/sources.c judges the other guards. */
+static const struct model_rule *overrunning_rule_find(
+	const struct row_check *c, const struct model_rule *rule, const struct fate *fate)
 {
-	const struct setting_row *row = c->row;
+	const struct json *value = json_get(rule->place.at, c->row->field);
+	const struct model_rule *compared = NULL;
 
-	return !setting_lists_guards(row) &&
-	       setting_is_guard(row, json_get(rule->place.at, row->field)) && !winner->is_route &&
-	       rule_is_wider(winner, rule);
+	if (setting_lists_guards(c->row) || !setting_is_guard(c->row, value))
+		return NULL;
+	vec_foreach (const struct outcome *, o, &fate->outcomes) {
+		if (!o->winner || o->winner == compared || o->remainder ||
+			value_is_kept(value, o->merged))
+			continue;
+		compared = o->winner;
+		if (!compared->is_route && rule_is_wider(compared, rule))
+			return compared;
+	}
+	return NULL;
 }
 
 static void guard_refuse(
@@ -304,11 +316,12 @@ static void setting_check(struct row_check *c, size_t i)
 	}
 	const struct place replaced =
 		replaced_part_find(&(struct reader){ .a = c->a }, p, &fate.outcomes);
+	const struct model_rule *wider = overrunning_rule_find(c, rule_at(first, i), &fate);
 
 	if (fate.obstacle && replaced.at == p.at)
 		reader_warn(r, "InvalidRule", p, "has no effect, because %s", fate.obstacle);
-	else if (fate.winner && replaced.at && guard_is_overrun(c, rule_at(first, i), fate.winner))
-		guard_refuse(c, i, p, fate.winner);
+	else if (wider)
+		guard_refuse(c, i, p, wider);
 	else if (fate.winner && replaced.at)
 		replacement_warn(r, rule_at(first, i), replaced, fate.winner);
 }

@@ -95,6 +95,8 @@ static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void 
 		{ RULES(X(ADMIN) ALL("claims: {}")), .message = "\"roles\" would not apply" },
 		{ RULES(X(ADMIN) ALL("claims: {}") X(MFA)), .message = "\"roles\" would not apply, because spec.operations[1]" },
 		{ RULES(T(OFFICE) ALL(ANYWHERE)), .message = "\"allow\" would not apply" },
+		/* A guard without entries counts, too, even if one operation gets it back. */
+		{ RULES(T("hidden: true") ALL("hidden: false") X("hidden: true")), .message = "the wider rule spec.operations[1] replaces it" },
 		{ RULES(T(ADMIN) U(USER)), .message = "\"roles\" would not apply" },
 		{ RULES(T(ADMIN) U(MFA)), .message = "\"roles\" would not apply" },
 		{ RULES(T(ADMIN) U(USER) Y(USER)), .message = "" },
