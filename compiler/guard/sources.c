@@ -72,7 +72,7 @@ static enum reach reach_exactly(
 {
 	const enum reach reach = reach_by_width(s, strong, weak);
 
-	if (!strong || !weak || rule_width(weak, s->op) == SIZE_MAX)
+	if (!s->op || !strong || !weak || rule_width(weak, s->op) == SIZE_MAX)
 		return reach;
 	if (strong->prefix && weak->prefix && !template_covers(weak->prefix, strong->prefix))
 		return REACH_WIDER;
@@ -177,7 +177,7 @@ static bool entry_is_decided(const struct sources *s, const struct guard_entry *
 	switch (reach_exactly(s, strong->rule, weak->rule)) {
 	case REACH_NARROWER:
 		/* The calls of an operation with a fixed response reach no backend. */
-		return is_stated || s->op->contract.fixed_response;
+		return is_stated || (s->op && s->op->contract.fixed_response);
 	case REACH_EQUAL:
 		return kind->is_lifted(strong->place.at) || (is_stated && !kind->adds_up);
 	case REACH_WIDER:
