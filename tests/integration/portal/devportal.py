@@ -146,7 +146,9 @@ class Person:
             self.wait("the dialog closes", expected_conditions.staleness_of(dialog))
 
     def tab(self, name: str) -> None:
+        """Opens the tab, and waits until it has read its data again, which replaces its tables."""
         self.click(name, "nav[@aria-label='Sections']/a")
+        self.wait_for_last_action()
 
     def open(self, title: str) -> None:
         """An entry of the sidebar."""
