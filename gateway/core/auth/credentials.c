@@ -340,9 +340,9 @@ static bool named_has_signer(
 	       (t->signer && t->signer->id && vec_has_str(&named->key_ids, t->signer->id));
 }
 
-/* The entries with the token's key decide. There is none for a shared key, which identifies its
- * entries by name, or while a certificate replaces a jwksURL. Then all of the issuer's entries do.
- */
+/* The entries with the token's key decide. If no entry has that key, all of the issuer's entries
+ * decide. That happens with a shared key, which identifies its entries by name, and while a
+ * certificate replaces a jwksURL. */
 bool credentials_admit_token(const struct credentials *credentials, const struct contract *c,
 	size_t issuer, const struct token *t, issuer_rules_fn *accepts)
 {
