@@ -36,7 +36,7 @@ static void immutable_warn(struct inputs *in, enum kind kind, const char *name)
 	if (name && json_get_bool(world_get(in->world, kind, in->ns, name), "immutable", false))
 		finding_add(&in->findings, FINDING_ADJUSTED,
 			arena_printf(in->arena, "%s \"%s\"", kind_info(kind)->kind, name),
-			"is immutable, so pods would not get a replacement of the same name; create it again without immutable (docs/pipelines.md)");
+			"is immutable, so pods would not get a replacement of the same name; create it again without immutable (docs/concepts/readiness.md)");
 }
 
 void volumes_read(struct inputs *in)

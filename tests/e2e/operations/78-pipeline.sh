@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The manifests and commands of docs/pipelines.md: hashed names, pruning, and what Ready and apictl wait promise.
+# The kustomization of docs/how-to/from-staging-to-production.md: hashed names, pruning, and what Ready and apictl wait promise.
 # full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
@@ -9,14 +9,14 @@ export NAMESPACE=$NS
 repo=$TMP/repository
 mkdir -p "$repo/apis"
 
-# block LANGUAGE N: the Nth example of that language.
-block() { awk -v start='```'"$1" -v n="$2" '/^```$/ { inside = 0 } inside; $0 == start && ++seen == n { inside = 1 }' docs/pipelines.md; }
+# block TEXT: the page's block of code that has the text.
+block() { awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' docs/how-to/from-staging-to-production.md | sed 1d; }
 # documented LINES: of the commands that deploy.
-documented() { env -C "$repo" bash -eo pipefail -c "$(block sh 2 | sed -n "$1p")"; }
+documented() { env -C "$repo" bash -eo pipefail -c "$(block KUBECTL_APPLYSET | sed -n "$1p")"; }
 write_document() { document store "$@" | sed 's|"http://products[^"]*"|products|' >"$repo/apis/store.yaml"; }
 
-block yaml 1 >"$repo/kustomization.yaml"
-block yaml 2 >"$repo/references.yaml"
+block configMapGenerator >"$repo/kustomization.yaml"
+cp deploy/team/references.yaml "$repo"
 cat >"$repo/manifests.yaml" <<END
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store}, replicas: 1}}
 ---

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Flux's kustomize-controller follows the commits of a git repository with the kustomization of docs/pipelines.md. It runs on the host.
+# Flux's kustomize-controller follows the commits of a git repository with the manual's kustomization. It runs on the host.
 # The scenario publishes each commit as an ExternalArtifact, in place of source-controller.
 # full (flux): it needs Flux
 # shellcheck source=tests/e2e/lib.sh
@@ -10,7 +10,7 @@ flux=$TREE/build/tools/flux
 repo=$TMP/repository
 export no_proxy=127.0.0.1,$HOST_IP
 
-block() { awk -v n="$1" '/^```$/ { inside = 0 } inside; $0 == "```yaml" && ++seen == n { inside = 1 }' docs/pipelines.md; }
+block() { awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' docs/how-to/from-staging-to-production.md | sed 1d; }
 write_document() { document store "$@" | sed 's|"http://products[^"]*"|products|' >"$repo/apis/store.yaml"; }
 
 commit() {
@@ -38,8 +38,8 @@ has_failed() { flux_reports '.lastAttemptedRevision == $head and .ready.reason =
 
 mkdir -p "$repo/apis" "$TMP/www"
 git init -qb main "$repo"
-block 1 >"$repo/kustomization.yaml"
-block 2 >"$repo/references.yaml"
+block configMapGenerator >"$repo/kustomization.yaml"
+cp deploy/team/references.yaml "$repo"
 cat >"$repo/manifests.yaml" <<END
 apiVersion: wso2.com/v1alpha1
 kind: API

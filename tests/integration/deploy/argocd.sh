@@ -84,8 +84,8 @@ test_1_the_chart_is_synced_with_its_own_namespaces() {
 test_2_the_hook_waits_until_the_api_is_ready() {
 	git init -qb main "$shop"
 	mkdir "$shop/apis"
-	block docs/pipelines.md yaml 1 >"$shop/kustomization.yaml"
-	block docs/pipelines.md yaml 2 >"$shop/references.yaml"
+	block docs/how-to/from-staging-to-production.md yaml 2 >"$shop/kustomization.yaml"
+	cp deploy/team/references.yaml "$shop"
 	echo '{openapi: 3.0.0, info: {title: Store, version: v1}, paths: {/products: {get: {responses: {"200": {description: fine}}}}}}' >"$shop/apis/store.yaml"
 	manifests_write products kept leaked
 	commit "$shop"

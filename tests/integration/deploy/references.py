@@ -92,9 +92,7 @@ for file in sorted(Path("deploy/crds").glob("*.yaml")):
 
 with tempfile.TemporaryDirectory() as folder:
     Path(folder, "objects.yaml").write_text(yaml.safe_dump_all(objects))
-    Path(folder, "references.yaml").write_text(
-        re.search(r"^nameReference:[^`]*", Path("docs/pipelines.md").read_text(), re.MULTILINE)[0]
-    )
+    Path(folder, "references.yaml").write_text(Path("deploy/team/references.yaml").read_text())
     Path(folder, "kustomization.yaml").write_text(
         json.dumps(
             {
@@ -108,6 +106,6 @@ with tempfile.TemporaryDirectory() as folder:
     rendered = yaml.safe_load_all(subprocess.check_output(["kubectl", "kustomize", folder]))
 
 missed = [(o["kind"], o["spec"]) for o in rendered if o.get("spec") != expected.get(o["metadata"]["name"])]
-assert not missed, f"add these fields to references.yaml in docs/pipelines.md: {missed}"
+assert not missed, f"add these fields to deploy/team/references.yaml: {missed}"
 assert len(expected) >= 24, f"only {len(expected)} references were found"
 print(f"ok - kustomize follows all {len(expected)} references")

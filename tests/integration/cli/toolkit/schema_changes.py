@@ -3,7 +3,7 @@
 Usage: schema_changes.py TOOLKIT SEEDS
 
 Each seed gives a random schema and a random edit of it. If the diff reports nothing, every value
-of the sender has to be valid for the receiver. As docs/pipelines.md assumes, values have no
+of the sender has to be valid for the receiver. As docs/reference/apictl.md assumes, values have no
 undeclared properties, and callers read a response that matches two alternatives of a oneOf.
 """
 

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# test_pipelines.sh: toolkit check, and the commands of docs/pipelines.md.
+# test_pipelines.sh: toolkit check, and the commands of docs/how-to/from-staging-to-production.md.
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/cli/toolkit/lib.sh
 . "$(dirname "$0")/lib.sh"
-page=$PWD/docs/pipelines.md
+page=$PWD/docs/how-to/from-staging-to-production.md
 
 # shellcheck disable=SC2016 # the backticks are Markdown fences
-documented() { TMPDIR=$TMP bash -eo pipefail -c "$(sed -n '/^```sh/,/^```$/{/```/!p}' "$page" | sed -n "$1p")"; }
+documented() { TMPDIR=$TMP bash -eo pipefail -c "$(sed -n '/^### Before the merge/,/^```$/p' "$page" | sed '1,/^```sh/d' | sed -n "$1p")"; }
 
 test_the_documented_commands_pass_and_fail() {
 	repository
