@@ -13,7 +13,7 @@ import { headerOf } from './message.js';
 const ADDRESS_REFUSED = 900805;
 const FILE_TYPE = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/;
 
-// The code of an error that the gateway generated, in each of its formats (docs/reference/faults.md). Otherwise 0.
+// The code of an error that the gateway generated, in each of its formats (docs/reference/errors.md). Otherwise 0.
 function faultCode(status, json) {
 	const code = Number(
 		json?.fault?.code ?? json?.ERROR_CODE ?? (json?.type === 'about:blank' && json.code),
