@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # existing.sh: make up CLUSTER=existing. Builds the packages, pushes their images to $REGISTRY, and installs their chart in the cluster
-# of $KUBECONFIG. docs/how-to/install-in-other-ways.md lists the variables.
+# of $KUBECONFIG. deploy/README.md lists the variables.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 STAGE_LOGS=$PWD/build/logs

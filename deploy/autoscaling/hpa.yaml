@@ -1,4 +1,4 @@
-# Scales each service by the length of its queue, with Prometheus and its adapter. See docs/how-to/scale-the-operator.md.
+# Scales each service by the length of its queue, with Prometheus and its adapter. See deploy/README.md.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: security-svc, namespace: wso2-system}

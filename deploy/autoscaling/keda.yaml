@@ -1,4 +1,4 @@
-# Scales each service by the length of its queue, with KEDA in namespace keda. See docs/how-to/scale-the-operator.md.
+# Scales each service by the length of its queue, with KEDA in namespace keda. See deploy/README.md.
 # KEDA reads the monitoring port of the bus: set monitoring to "open" in ConfigMap bus-config (docs/how-to/manage-bus-access.md).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,6 +1,6 @@
 # The message bus. It carries the names of objects to look at again and nothing else: to lose it delays work and spoils none.
 #
-# deploy/bus/three makes it three servers (docs/how-to/survive-a-lost-node.md).
+# deploy/bus/three makes it three servers (docs/how-to/scale-the-operator.md).
 apiVersion: v1
 kind: ServiceAccount
 metadata:

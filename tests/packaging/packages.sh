@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# packages.sh: signs the packages of make dist with a new key, and verifies them by the commands of docs/how-to/verify-a-release.md.
+# packages.sh: signs the packages of make dist with a new key, and verifies them by the commands of docs/how-to/build-the-packages.md.
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # In a network of its own: no signature can reach a public log, and the registry's port is free.
@@ -15,7 +15,7 @@ out=$TMP/publish
 
 # documented TEXT: runs the manual's block of code that has the text.
 documented() {
-	awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' "$TREE/docs/how-to/verify-a-release.md" |
+	awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' "$TREE/docs/how-to/build-the-packages.md" |
 		sed "1d; s|registry.example/apim|$registry|" | grep . >"$TMP/commands" && (cd "$out" && bash -e "$TMP/commands")
 }
 

@@ -1,4 +1,4 @@
-# Three servers of the bus, and two replicas of each service: docs/how-to/survive-a-lost-node.md.
+# Three servers of the bus, and two replicas of each service: docs/how-to/scale-the-operator.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [budgets.yaml]
