@@ -4,6 +4,7 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hold_memory.h"
 #include "gateway/nginx/body/pause.h"
+#include "gateway/nginx/body/request_validation.h"
 #include "gateway/nginx/compat.h"
 
 enum {
@@ -95,8 +96,11 @@ static bool memory_grow(struct ctx *ctx)
 	const size_t max_bytes = ctx->request->reading_body ? MAX_HELD_BYTES : room;
 	const size_t used = held_bytes(h);
 
-	if (room > GROWTH_BYTES && !hold_memory_grow(&h->memory, room, max_bytes))
+	if (room > GROWTH_BYTES && !hold_memory_grow(&h->memory, room, max_bytes)) {
+		/* The copies of paused bodies could keep the room that all of them wait for. */
+		request_validation_yield(ctx);
 		return false;
+	}
 	body_prepare_heap(room);
 	h->buf.start = h->buf.pos = realloc(h->buf.start, room);
 	if (!h->buf.start)

@@ -220,6 +220,18 @@ static ngx_int_t stream_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	return rc;
 }
 
+void request_validation_yield(struct ctx *ctx)
+{
+	struct request_validation *s = ctx->features[FEATURE_VALIDATION];
+
+	if (!s || s->copy.n == 0 || s->validation.check.level != VALIDATION_REPORT)
+		return;
+	if (!s->is_complete)
+		(void)stream_lacks_memory(s);
+	else if (validation_run(&s->validation))
+		(void)stream_conclude(s, s->validation.result);
+}
+
 void request_validation_init(void)
 {
 	next_filter = ngx_http_top_request_body_filter;

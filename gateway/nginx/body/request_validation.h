@@ -13,6 +13,10 @@
  * proceed yet. A streamed body is only set up here, and is validated as it arrives. */
 bool request_validation_poll(struct ctx *ctx, struct wait *w);
 
+/* Frees the copy of a streamed body that is validated only for a report. The rest of the body then
+ * passes unchecked. A copy that is being validated stays until a later call. */
+void request_validation_yield(struct ctx *ctx);
+
 void request_validation_init(void); /* installs the filter */
 
 #endif

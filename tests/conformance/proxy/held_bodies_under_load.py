@@ -82,6 +82,27 @@ def holds_leave_room_for_validation(world, _):
 
 
 @pytest.mark.story
+def the_copies_for_reports_never_keep_paused_holds_from_finishing(world, _):
+    """Copies grow faster than holds, so they take the room that was free when the holds began."""
+    start, middle, end = b'"' + b"c" * (900 * 1024 - 1), b"c" * 300_000, b"c" * MIB + b'"'
+    with running(Uploads()) as backend, concurrent.futures.ThreadPoolExecutor(8) as pool:
+        document = OPEN + VALIDATED.replace("enforce", "report")
+        gateway = serve_document(world, document, api={"backends": backend.backends, "maxBodySize": "8Mi"})
+        clients = [upload_begin(gateway, "/a/checked", "application/json", start, f"127.0.1.{i}") for i in range(1, 9)]
+        wait("the holds and their copies", lambda: held_bytes(gateway) >= len(clients) * (len(start) + MIB))
+        for client in clients:
+            client.sendall(chunk(middle))
+
+        def finish(client):
+            client.sendall(chunk(end))
+            return upload_end(client)
+
+        assert list(pool.map(finish, clients)) == [(200, report(start + middle + end, True))] * len(clients)
+        wait("the memory to be freed", lambda: held_bytes(gateway) == 0)
+    return gateway
+
+
+@pytest.mark.story
 def paused_time_does_not_count_and_a_stream_starts_without_memory(world, _):
     body = b"b" * 2 * MIB
     with served(world) as (gateway, backend), concurrent.futures.ThreadPoolExecutor() as pool:
