@@ -1,6 +1,6 @@
 """The only ways in which an open route may differ from plain nginx.
 
-DIFFERENCES has the rows of the table in docs/concepts/gateway.md. Each function edits the outcome of a call through
+DIFFERENCES has the rows of the table in gateway/nginx/proxy/README.md. Each function edits the outcome of a call through
 nginx, which then must be its outcome through the gateway.
 """
 

@@ -31,7 +31,7 @@ from .strict_backend import StrictBackend
 
 CALLS = int(os.environ.get("CALLS") or 600)
 MAX_FAILURES = 20
-PAGE = HERE.parent.parent / "docs/concepts/gateway.md"
+PAGE = HERE.parent.parent / "gateway/nginx/proxy/README.md"
 
 SEGMENTS = [
     "a",
