@@ -1,4 +1,4 @@
-/* Adds up daily totals to a usage report. docs/how-to/portal/see-usage.md describes the result. */
+/* Adds up daily totals to a usage report. portal/usage/README.md describes the result. */
 #ifndef PORTAL_USAGE_REPORT_H
 #define PORTAL_USAGE_REPORT_H
 
