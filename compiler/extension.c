@@ -6,7 +6,7 @@
 #include "compiler/diff/security.h"
 #include "compiler/diff/traffic.h"
 #include "compiler/document/stub.h"
-#include "compiler/explain/lines.h"
+#include "compiler/explain/settings.h"
 #include "compiler/guard/table.h"
 #include "compiler/levels.h"
 #include "compiler/lint/obstacle.h"

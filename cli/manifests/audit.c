@@ -7,7 +7,7 @@
 #include "api-svc/portal/scopes.h"
 #include "api-svc/status/route_summary.h"
 #include "cli/manifests/declared.h"
-#include "compiler/explain/lines.h"
+#include "compiler/explain/writer.h"
 #include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/external/authorization.h"

@@ -2,50 +2,8 @@
 #ifndef COMPILER_EXPLAIN_LINES_H
 #define COMPILER_EXPLAIN_LINES_H
 
-#include "compiler/setting/row.h"
-
-struct map;
-struct verdict;
-
-/* The operation to explain, both as the model has it (m, op) and as compiled (api, compiled). */
-struct explained {
-	struct model *m;
-	const struct model_operation *op;
-	const struct toolkit_settings *settings;
-	const struct policies *limits;	 /* the rate limits whose values are known */
-	const struct contract *contract; /* as a gateway loads it */
-	const struct contract_api *api;
-	const struct contract_operation *compiled; /* NULL if the operation is hidden */
-	const struct verdict *call; /* NULL: the question is about the operation as a whole */
-	struct map *root_values;    /* struct merged, by row: the operations of m share them */
-};
+#include "compiler/explain/writer.h"
 
 struct json *explained_lines(const struct explained *subject);
-
-/* Adds a line for each part of a setting's merged value. This is the default of a row. */
-void describe_value(const struct line_writer *w, const struct setting_row *row);
-
-/* Adds nothing, for a setting that the lines about the route, access or backends show. */
-void describe_elsewhere(const struct line_writer *w, const struct setting_row *row);
-
-/* Adds the API's value and the operation's, for a setting of which both apply. */
-void describe_both_levels(const struct line_writer *w, const struct setting_row *row);
-
-/* Adds the operation's value or else the API's, for a setting that a rule replaces as a whole. */
-void describe_nearest_level(const struct line_writer *w, const struct setting_row *row);
-
-/* The rows of single settings name these functions. */
-void describe_timeout(const struct line_writer *w, const struct setting_row *row);
-void describe_retries(const struct line_writer *w, const struct setting_row *row);
-void describe_retry_on(const struct line_writer *w, const struct setting_row *row);
-void describe_cache(const struct line_writer *w, const struct setting_row *row);
-void describe_headers(const struct line_writer *w, const struct setting_row *row);
-void describe_breaker(const struct line_writer *w, const struct setting_row *row);
-void describe_sign_in(const struct line_writer *w, const struct setting_row *row);
-void describe_authorization(const struct line_writer *w, const struct setting_row *row);
-void describe_validation(const struct line_writer *w, const struct setting_row *row);
-void describe_forward_token(const struct line_writer *w, const struct setting_row *row);
-void describe_limits(const struct line_writer *w, const struct setting_row *row);
-const char *describe_limit(const struct line_writer *w, const char *name);
 
 #endif

@@ -147,7 +147,7 @@ struct setting_row {
 
 	/* ---- `explain` and `diff` ---- */
 
-	/* Replaces describe_value (explain/lines.h). */
+	/* Replaces describe_value (explain/settings.h). */
 	void (*describe)(const struct line_writer *w, const struct setting_row *row);
 	/* Returns the text for one entry of a list, which then gets a line of its own. */
 	const char *(*describe_entry)(const struct line_writer *w, const char *entry);
