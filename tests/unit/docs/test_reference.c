@@ -45,7 +45,7 @@ static const char *key_values(struct arena *a, const struct conf_key *k)
 		[CONF_LEVEL] = "ERROR, WARN, INFO, DEBUG, TRACE",
 		[CONF_HOST] = "host",
 		[CONF_TRANSPORT] = "http, https",
-		[CONF_BUILDER] = "[a builder](../registries.md#builders)",
+		[CONF_BUILDER] = "[a builder](../registries.md#builds)",
 		[CONF_READ] = "text" };
 
 	if (k->type == CONF_INT)
