@@ -7,6 +7,31 @@
 
 struct share;
 
+/* Where requests are counted; shared by all workers of a gateway. */
+struct core_counters {
+	struct window_table *table;
+	void (*lock)(void *arg); /* NULL: nobody else uses the table */
+	void (*unlock)(void *arg);
+	void *arg;
+	struct share *share; /* with other replicas; NULL: there are none */
+
+	/* These keep the members of a shared gateway apart. */
+	const unsigned char *secret; /* for hashing keys; NULL selects the table's */
+	uint32_t log_id;	     /* see struct window_entry */
+};
+
+static inline void core_counters_lock(const struct core_counters *c)
+{
+	if (c->lock)
+		c->lock(c->arg);
+}
+
+static inline void core_counters_unlock(const struct core_counters *c)
+{
+	if (c->unlock)
+		c->unlock(c->arg);
+}
+
 /* Counts one request against all n limits (at most WINDOW_USES), or against none. Returns n if it
  * was counted. Otherwise it returns the index of the first use that has reached its limit, or that
  * has to wait for another replica (is_lacking). `share` is NULL if the limits are not shared. */

@@ -2,89 +2,26 @@
 
 #include <openssl/rand.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
-#include "gateway/core/auth/external/authorization.h"
-#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/settled.h"
-#include "gateway/core/limit/condition.h"
-#include "gateway/core/limit/count.h"
+#include "gateway/core/limit/former.h"
 #include "gateway/core/limit/per.h"
-#include "gateway/core/limit/period.h"
 #include "gateway/core/limit/remaining.h"
-#include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
-#include "lib/base/str.h"
 
 enum {
 	OWN_COUNTERS = 4096, /* where there are no shared ones: tests, tools */
-	PER_TEXTS = 2,	     /* of a key: the value and its issuer */
 };
-
-/* Distinguishes the keys of limits on cost, so that no edit turns stored bytes into cost. */
-#define COST_MARK (UINT64_C(0x636f7374) << 32)
 
 struct throttle {
 	const struct contract *contract;
 	struct core_counters counters;
 	void *own; /* memory of counters that nobody shares */
 	struct arena *arena;
-	struct span *documents; /* for each API of the contract: its name in keys */
-	struct span **shapes;	/* and its paths without the names of parameters */
+	struct level_texts texts;
 };
-
-/* Part of every counter's key, so that levels never share one. Do not renumber: stored counts
- * outlive an upgrade. The same holds for the texts of each key. */
-enum level {
-	LEVEL_API = 'a',
-	LEVEL_OPERATION = 'o',
-	LEVEL_SUBSCRIPTION = 's',
-	LEVEL_APPLICATION = 'p',
-	LEVEL_ADDRESS = 'i',
-	LEVEL_LISTED = 'l',
-	LEVEL_TOGETHER = 't',
-	LEVEL_USER = 'u',
-};
-
-struct levels {
-	const struct throttle *throttle;
-	struct arena *a;
-	struct span document;
-	const struct caller *who;
-	struct condition_facts facts;
-	const struct verdict *verdict;
-	struct window_use uses[WINDOW_USES];
-	enum refusal_id refusals[WINDOW_USES];
-	const char *missing; /* a tier without a policy */
-	size_t n;
-	bool is_former;		      /* makes the keys of 0.2.0: see former_continue */
-	bool has_former;	      /* some of those differ */
-	int64_t carried[WINDOW_USES]; /* calls that former_continue took off each limit */
-};
-
-/* Only as much as distinguishes it from the gateway's other documents, so that edits keep the
- * counts. The version changes with each release, and the base path often contains it. */
-static const char *document_name(struct arena *a, const struct contract *c, size_t index)
-{
-	const struct contract_api *api = &c->apis[index];
-
-	for (size_t i = 0; i < c->n_apis; i++)
-		if (i != index && str_eq(c->apis[i].title, api->title))
-			return arena_printf(a, "%s\n%s", api->title, api->base_path);
-	return c->n_apis > 1 ? api->title : "";
-}
-
-static struct span *shapes_make(struct arena *a, const struct contract_api *api)
-{
-	struct span *shapes = arena_alloc(a, api->n_paths * sizeof(*shapes));
-
-	for (size_t i = 0; i < api->n_paths; i++)
-		shapes[i] = span_of(contract_template_shape(a, api->paths[i].template));
-	return shapes;
-}
 
 struct throttle *throttle_new(const struct contract *c, const struct core_counters *counters)
 {
@@ -95,12 +32,7 @@ struct throttle *throttle_new(const struct contract *c, const struct core_counte
 		abort();
 	t->contract = c;
 	t->arena = arena_new();
-	t->documents = arena_alloc(t->arena, c->n_apis * sizeof(*t->documents));
-	t->shapes = arena_alloc(t->arena, c->n_apis * sizeof(struct span *));
-	for (size_t i = 0; i < c->n_apis; i++) {
-		t->documents[i] = span_of(document_name(t->arena, c, i));
-		t->shapes[i] = shapes_make(t->arena, &c->apis[i]);
-	}
+	t->texts = level_texts_make(t->arena, c);
 	if (counters) {
 		t->counters = *counters;
 	} else {
@@ -123,442 +55,6 @@ void throttle_free(struct throttle *t)
 	free(t);
 }
 
-/* ---- keys ---- */
-
-/* Each text goes with its length, so that no two lists look the same. */
-static struct window_key key_hash(const struct throttle *t, struct arena *a, enum level level,
-	const struct span *texts, size_t n)
-{
-	size_t size = 1;
-	uint64_t hash[2];
-	char *bytes, *at;
-
-	for (size_t i = 0; i < n; i++)
-		size += sizeof(uint32_t) + texts[i].n;
-	at = bytes = arena_alloc(a, size);
-	*at++ = (char)level;
-	for (size_t i = 0; i < n; i++) {
-		at = mempcpy(at, &(uint32_t){ (uint32_t)texts[i].n }, sizeof(uint32_t));
-		at = texts[i].n > 0 ? mempcpy(at, texts[i].at, texts[i].n) : at;
-	}
-	siphash(t->counters.secret, bytes, size, hash);
-	return (struct window_key){ hash[0], hash[1] };
-}
-
-/* Without the names of parameters, so that a new name keeps the count. template is the
- * verdict's, or empty. */
-static struct span path_text(struct levels *l, const char *template)
-{
-	const struct verdict *v = l->verdict;
-
-	if (l->is_former || !strchr(template, '{'))
-		return span_of(template);
-	l->has_former = true;
-	return l->throttle->shapes[v->api - l->throttle->contract->apis][v->path - v->api->paths];
-}
-
-/* Two issuers, or two Securities, may give one name to different users. */
-static struct span issuer_text(struct levels *l)
-{
-	if (l->is_former || !l->who->security)
-		return span_of(l->who->issuer);
-	l->has_former = true;
-	return span_of(l->who->security);
-}
-
-static void last_mark_address(struct levels *l)
-{
-	if (l->is_former)
-		return;
-	l->has_former = true;
-	window_key_mark_address(&l->uses[l->n - 1].key);
-}
-
-static struct window_key address_key(const struct levels *l)
-{
-	char buffer[ADDRESS_BYTES];
-	const struct span texts[] = { l->document, address_network(l->facts.address, buffer) };
-
-	return key_hash(l->throttle, l->a, LEVEL_ADDRESS, texts, ARRAY_LEN(texts));
-}
-
-static struct window_key subscription_key(struct levels *l, const struct caller *who)
-{
-	const struct span texts[] = { l->document, span_of(who->application), span_of(who->user),
-		issuer_text(l) };
-
-	return key_hash(l->throttle, l->a, LEVEL_SUBSCRIPTION, texts,
-		ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
-}
-
-static struct window_key application_key(struct levels *l, const struct caller *who)
-{
-	const struct span texts[] = { span_of(who->application), span_of(who->user),
-		issuer_text(l) };
-
-	return key_hash(l->throttle, l->a, LEVEL_APPLICATION, texts,
-		ARRAY_LEN(texts) - (who->has_application ? 1 : 0));
-}
-
-/* ---- levels ---- */
-
-static bool is_unlimited(const char *tier)
-{
-	return str_empty(tier) || str_eq(tier, "Unlimited");
-}
-
-/* Returns what distinguishes the key of "30 days" from that of "1 month". It is 0 for the largest
- * unit, so that the usual periods have the same key in all releases. */
-static uint64_t unit_mark(const struct limit *limit)
-{
-	return period_largest_unit_s(limit) == limit->unit_s ? 0 : (uint64_t)limit->unit_s;
-}
-
-static void add(
-	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
-{
-	/* Each period has its own counter, so a change of plan and back resets none. */
-	key.b ^= (uint64_t)limit_window_s(limit);
-	if (limit->counts_cost)
-		key.a ^= COST_MARK;
-	if (!l->is_former && unit_mark(limit) != 0) {
-		key.a ^= unit_mark(limit);
-		l->has_former = true;
-	}
-	l->uses[l->n] = (struct window_use){
-		.key = key, .limit = limit, .log_id = l->throttle->counters.log_id
-	};
-	l->refusals[l->n++] = refusal;
-}
-
-/* For a limit of type advance, which may have `per`. texts has room for PER_TEXTS more. Requests
- * without a value share one counter. */
-static void add_resource(struct levels *l, enum refusal_id refusal, const struct limit *limit,
-	enum level level, struct span *texts, size_t n)
-{
-	const bool is_anonymous = limit->per == LIMIT_PER_CLAIM && !l->who->token;
-	char buffer[ADDRESS_BYTES];
-
-	if (!condition_holds(limit, &l->facts))
-		return;
-	if (is_anonymous) {
-		/* The address stands in the issuer's place, so that it equals no claim. */
-		texts[n++] = span_of("");
-		texts[n++] = address_network(l->facts.address, buffer);
-	} else if (limit->per != LIMIT_PER_NOTHING) {
-		const struct span value = per_value(limit, l->facts.request, l->who->token, buffer);
-
-		texts[n++] = value;
-		texts[n++] =
-			limit->per == LIMIT_PER_CLAIM && value.n > 0 ? issuer_text(l) : span_of("");
-		limit = per_limit(l->a, limit, value, l->who->token);
-	}
-	add(l, refusal, limit, key_hash(l->throttle, l->a, level, texts, n));
-	if (is_anonymous || limit->per == LIMIT_PER_ADDRESS)
-		last_mark_address(l);
-}
-
-static void add_api(const struct limit *limit, struct levels *l)
-{
-	struct span texts[1 + PER_TEXTS] = { l->document };
-
-	add_resource(l, REFUSAL_API_LIMIT, limit, LEVEL_API, texts, 1);
-}
-
-static void add_operation(const struct limit *limit, const struct verdict *v, struct levels *l)
-{
-	struct span texts[3 + PER_TEXTS] = { l->document, path_text(l, v->path->template),
-		span_of(method_name(v->operation->method)) };
-
-	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 3);
-}
-
-/* The same, counted and never reached. */
-static const struct limit *without_end(struct arena *a, const struct limit *limit)
-{
-	struct limit *copy = arena_alloc(a, sizeof(*copy));
-
-	*copy = *limit;
-	copy->over_quota = true;
-	return copy;
-}
-
-/* Adds a limit with countTogether. Its key has no path, so that edits of routes keep the count. A
- * call counts once, even if both the API and the operation list the limit. */
-static void add_together(const struct limit *limit, bool is_of_operation, struct levels *l)
-{
-	const struct tiers *of_api = &l->verdict->api->rate_limits;
-	struct span texts[2 + PER_TEXTS] = { l->document, span_of(limit->name) };
-
-	for (size_t i = 0; is_of_operation && i < of_api->n; i++)
-		if (of_api->at[i].limit == limit)
-			return;
-	add_resource(l, is_of_operation ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
-		LEVEL_TOGETHER, texts, 2);
-}
-
-/* template and method: of the operation, or "" for the API's list. */
-static void add_listed(
-	const struct tiers *list, const char *template, const char *method, struct levels *l)
-{
-	for (size_t i = 0; i < list->n; i++) {
-		const struct limit *limit = list->at[i].limit;
-
-		if (limit->counts_together) {
-			add_together(limit, *template != '\0', l);
-			continue;
-		}
-		struct span texts[4 + PER_TEXTS] = { l->document, path_text(l, template),
-			span_of(method), span_of(limit->name) };
-
-		add_resource(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
-			LEVEL_LISTED, texts, 4);
-	}
-}
-
-/* Returns false. */
-static bool tier_is_missing(struct levels *l, const char *name)
-{
-	l->missing = name;
-	return false;
-}
-
-/* Returns the text that separates the counters of one path. A route has one for all its methods. */
-static const char *counted_method(const struct contract_operation *op)
-{
-	return op->route ? op->route : method_name(op->method);
-}
-
-static bool add_documented(const struct verdict *v, struct levels *l)
-{
-	const struct tier *api = &v->api->tier;
-	const struct tier *operation = &v->operation->tier;
-
-	if (api->name && !api->limit)
-		return tier_is_missing(l, api->name);
-	if (operation->name && !operation->limit)
-		return tier_is_missing(l, operation->name);
-	if (api->limit)
-		add_api(api->limit, l);
-	if (operation->limit)
-		add_operation(operation->limit, v, l);
-	if (v->api->rate_limits.n > 0)
-		add_listed(&v->api->rate_limits, "", "", l);
-	if (v->operation->rate_limits.n > 0)
-		add_listed(&v->operation->rate_limits, v->path->template,
-			counted_method(v->operation), l);
-	return true;
-}
-
-/* Adds a consumer's plan, under the key that the consumer has without one. A change of the plan
- * therefore keeps the count. */
-static void add_plan(const struct planned_consumer *c, struct levels *l)
-{
-	static const struct limit of_missing_plan = {
-		.name = "Default", .count = MISSING_PLAN_CALLS, .unit_s = 60, .units = 1
-	};
-	const struct span texts[] = { l->document, span_of(c->name), span_of(c->name),
-		span_of(c->security) };
-	const struct limit *limit =
-		limits_find(&l->throttle->contract->limits, LIMIT_SUBSCRIPTION, c->plan);
-
-	if (!limit)
-		limit = &of_missing_plan;
-	if (condition_holds(limit, &l->facts))
-		add(l, REFUSAL_SUBSCRIPTION_LIMIT, limit,
-			key_hash(l->throttle, l->a, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts)));
-}
-
-static bool subscription_is_limited(const struct caller *who, const struct contract_api *api)
-{
-	if (str_eq(who->subscription_tier, "Default"))
-		return api_limits_callers(api) && !who->consumer.plan;
-	return !is_unlimited(who->subscription_tier);
-}
-
-static bool add_caller(
-	struct throttle *t, const struct caller *who, const struct verdict *v, struct levels *l)
-{
-	const struct limits *limits = &t->contract->limits;
-	const struct limit *limit;
-
-	if (!v->api->tier.name && !is_unlimited(who->api_tier)) {
-		limit = limits_find(limits, LIMIT_RESOURCE, who->api_tier);
-		if (!limit)
-			return tier_is_missing(l, who->api_tier);
-		add_api(limit, l);
-	}
-	if (!is_unlimited(who->consumer.plan))
-		add_plan(&who->consumer, l);
-	if (subscription_is_limited(who, v->api)) {
-		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
-		if (!limit)
-			return tier_is_missing(l, who->subscription_tier);
-		if (condition_holds(limit, &l->facts))
-			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
-				who->over_quota ? without_end(l->a, limit) : limit,
-				subscription_key(l, who));
-	}
-	if (!is_unlimited(who->application_tier)) {
-		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);
-		if (!limit)
-			return tier_is_missing(l, who->application_tier);
-		if (condition_holds(limit, &l->facts))
-			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(l, who));
-	}
-	return true;
-}
-
-/* Returns the user that the forward service has named for a required sign-in, or an empty span. */
-static struct span signed_in_user(const struct verdict *v)
-{
-	const char *header =
-		v->operation->sign_in == SIGN_IN_REQUIRED ? api_user_header(v->api) : NULL;
-	struct span user = { 0 };
-
-	if (header)
-		(void)header_is_supplied(v, span_of(header), &user);
-	return user;
-}
-
-static bool add_address(struct throttle *t, const struct verdict *v, struct levels *l)
-{
-	const struct limit *limit;
-
-	if (!api_limits_addresses(v->api))
-		return true;
-	limit = limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
-	if (!limit)
-		return tier_is_missing(l, "Unauthenticated");
-	if (!condition_holds(limit, &l->facts))
-		return true;
-	const struct span user = signed_in_user(v);
-	const struct span texts[] = { l->document, user };
-
-	if (user.n > 0) {
-		add(l, REFUSAL_ADDRESS_LIMIT, limit,
-			key_hash(t, l->a, LEVEL_USER, texts, ARRAY_LEN(texts)));
-	} else {
-		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
-		last_mark_address(l);
-	}
-	return true;
-}
-
-static bool add_all(struct throttle *t, struct levels *l)
-{
-	return add_documented(l->verdict, l) &&
-	       (l->who->is_known ? add_caller(t, l->who, l->verdict, l)
-				 : add_address(t, l->verdict, l));
-}
-
-/* ---- the answer ---- */
-
-static void lock(const struct core_counters *c)
-{
-	if (c->lock)
-		c->lock(c->arg);
-}
-
-static void unlock(const struct core_counters *c)
-{
-	if (c->unlock)
-		c->unlock(c->arg);
-}
-
-static bool has_quota(const struct levels *l)
-{
-	for (size_t i = 0; i < l->n; i++)
-		if (limit_window_s(l->uses[i].limit) >= WINDOW_QUOTA_S)
-			return true;
-	return false;
-}
-
-/* What the counter has left of its limit. */
-static const struct limit *limit_rest(struct arena *a, const struct window_use *u)
-{
-	struct limit *rest = arena_alloc(a, sizeof(*rest));
-
-	*rest = *u->limit;
-	rest->count = u->left;
-	if (rest->bytes > 0)
-		rest->bytes = MAX(rest->bytes - u->bytes - u->other_bytes, 1);
-	return rest;
-}
-
-static bool former_may_exist(const struct core_counters *c, const struct levels *l)
-{
-	bool may_exist = false;
-
-	lock(c);
-	for (size_t i = 0; i < l->n && !may_exist; i++) {
-		const struct window_entry *e = window_find(c->table, &l->uses[i].key);
-
-		may_exist = !e || e->searched != window_table_joins(c->table);
-	}
-	unlock(c);
-	return may_exist;
-}
-
-/* Reports whether the window belongs to the month from before an edit to "30 days", for example.
- * A window of 30 days that an earlier release began has the same key, and may end on the 1st too.
- */
-static bool window_is_of_larger_unit(const struct window_entry *e, const struct window_entry *own,
-	const struct limit *limit, int64_t now_s)
-{
-	const struct limit larger = { .unit_s = period_largest_unit_s(limit), .units = 1 };
-
-	if (unit_mark(limit) == 0 || period_end_s(&larger, e->end_s - 1) != e->end_s)
-		return false;
-	return e->has_largest_unit ||
-	       (own && own->end_s > now_s && window_others(own, WINDOW_CALLS) > 0);
-}
-
-/* Returns the running window under the key of 0.2.0, or else of 0.3.0, or NULL if there is none. */
-static const struct window_entry *former_find(struct window_table *table,
-	const struct window_use *u, struct window_key oldest, int64_t now_s)
-{
-	const struct window_key keys[] = { oldest, { u->key.a ^ unit_mark(u->limit), u->key.b } };
-
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-		const struct window_entry *e = window_find(table, &keys[i]);
-
-		if (e && e->end_s > now_s)
-			return e;
-	}
-	return NULL;
-}
-
-/* A quota's window that an earlier release began keeps its key, under which old pods still count. A
- * pod uses the present key until it learns of that window, so those calls come off the limit. */
-static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
-{
-	const struct core_counters *c = &t->counters;
-	struct levels former = *l;
-
-	former.n = 0;
-	former.is_former = true;
-	(void)add_all(t, &former);
-	lock(c);
-	now_s = window_now_ms(c->table, now_s * 1000) / 1000;
-	for (size_t i = 0; i < l->n; i++) {
-		struct window_use *u = &l->uses[i];
-		const struct window_entry *e = former_find(c->table, u, former.uses[i].key, now_s);
-		struct window_entry *own = window_find(c->table, &u->key);
-
-		if (!e || e == own || window_is_of_larger_unit(e, own, u->limit, now_s)) {
-			if (own)
-				own->searched = window_table_joins(c->table);
-			continue;
-		}
-		window_look(c->table, u, 1, now_s);
-		l->carried[i] = u->limit->count - u->left;
-		u->limit = limit_rest(l->a, u);
-		u->key = e->key;
-	}
-	unlock(c);
-}
-
 static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may_wait)
 {
 	const struct core_counters *c = &t->counters;
@@ -566,11 +62,11 @@ static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may
 
 	if (l->n == 0)
 		return 0;
-	lock(c);
+	core_counters_lock(c);
 	if (c->share)
 		c->share->may_wait = may_wait;
 	at = window_take(c->table, c->share, l->uses, l->n, now_s);
-	unlock(c);
+	core_counters_unlock(c);
 	return at;
 }
 
@@ -589,33 +85,27 @@ static void refusal_name_limit(const struct levels *l, size_t refused, struct ve
 	ret->limit_key = value.n > 0 ? arena_dupn(l->a, value.at, value.n) : NULL;
 }
 
-/* Returns whether add_all would find no limit for an anonymous call, as for most open routes. */
-static bool anonymous_call_is_unlimited(const struct verdict *v)
-{
-	return !api_limits_addresses(v->api) && !v->api->tier.name && !v->operation->tier.name &&
-	       v->api->rate_limits.n == 0 && v->operation->rate_limits.n == 0;
-}
-
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
 	const struct caller *who, struct verdict *ret)
 {
 	if (!t->contract->limits.given || (!who->is_known && anonymous_call_is_unlimited(ret)))
 		return true;
-	struct levels l = { .throttle = t,
+	struct levels l = { .contract = t->contract,
+		.texts = &t->texts,
+		.counters = &t->counters,
 		.a = a,
-		.document = t->documents[ret->api - t->contract->apis],
 		.who = who,
 		.facts = { r, r->client, ret->token.n + ret->consumer.n > 0 ? who->token : NULL },
 		.verdict = ret };
 	size_t refused;
 
-	if (!add_all(t, &l)) {
+	if (!levels_collect(&l)) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
 		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}
-	if (l.has_former && has_quota(&l) && former_may_exist(&t->counters, &l))
-		former_continue(t, &l, r->now_s);
+	if (l.has_former)
+		former_continue(&l, r->now_s);
 	refused = take(t, &l, r->now_s, true);
 	if (refused < l.n && l.uses[refused].is_lacking) {
 		if (!verdict_await(r, &(struct wait){ .kind = WAIT_QUOTA }, ret))
@@ -638,7 +128,7 @@ void throttle_charge(
 
 	if (v->n_charged == 0)
 		return;
-	lock(c);
+	core_counters_lock(c);
 	for (size_t i = 0; i < v->n_charged; i++) {
 		const int64_t amount = v->charged[i].limit->counts_cost ? cost : bytes;
 
@@ -647,5 +137,5 @@ void throttle_charge(
 	}
 	if (v->cost)
 		remaining_update_cost(c->table, v->cost, now_s);
-	unlock(c);
+	core_counters_unlock(c);
 }

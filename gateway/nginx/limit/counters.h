@@ -6,7 +6,7 @@
 #ifndef GATEWAY_NGINX_LIMIT_COUNTERS_H
 #define GATEWAY_NGINX_LIMIT_COUNTERS_H
 
-#include "gateway/core/limit/throttle.h"
+#include "gateway/core/limit/count.h"
 #include "gateway/nginx/context.h"
 
 bool counters_configure(ngx_conf_t *cf, struct apim *m);

@@ -15,7 +15,8 @@
 #ifndef GATEWAY_USAGE_QUOTA_LEDGER_H
 #define GATEWAY_USAGE_QUOTA_LEDGER_H
 
-#include "gateway/core/limit/throttle.h"
+#include "gateway/core/limit/count.h"
+#include "lib/base/span.h"
 
 struct ledger;
 
