@@ -9,11 +9,7 @@
 
 void footprint_write(struct arena *a, const struct footprint *f, struct json *files)
 {
-	const char *lines = "";
-
-	vec_foreach (const char *, path, &f->paths.base)
-		lines = arena_printf(a, "%s%s\n", lines, path);
-	stage_entry_set(a, files, STAGE_BASE_PATHS, lines);
+	stage_entry_set(a, files, STAGE_BASE_PATHS, member_paths_write(a, &f->paths));
 	if (f->paths.vacated.n + f->hosts.n > 0)
 		stage_entry_set(a, files, STAGE_NESTING,
 			json_canonical(a, json_format(a, "{'vacated':%j,'hosts':%j}",
@@ -33,16 +29,14 @@ static struct vec texts_read(struct arena *a, const struct json *list)
 
 struct footprint footprint_read(struct arena *a, const struct stage *stage)
 {
-	struct span lines = span_of(stage_file(a, stage, STAGE_BASE_PATHS));
 	const char *text = stage_file(a, stage, STAGE_NESTING);
 	struct err ignored;
 	const struct json *nesting = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
-	struct footprint f = { .paths.vacated = texts_read(a, json_get(nesting, "vacated")),
+	struct footprint f = { .paths =
+				       member_paths_read(a, stage_file(a, stage, STAGE_BASE_PATHS)),
 		.hosts = texts_read(a, json_get(nesting, "hosts")) };
 
-	for (struct span path; span_next(&lines, '\n', &path);)
-		if (path.n > 0)
-			vec_add(a, &f.paths.base, arena_dupn(a, path.at, path.n));
+	f.paths.vacated = texts_read(a, json_get(nesting, "vacated"));
 	return f;
 }
 

@@ -29,6 +29,7 @@
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
+#include "compiler/setting/hosts.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/scope_groups.h"
 #include "compiler/setting/security.h"
@@ -317,6 +318,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	m->mode = json_get_str(root.at, "x-wso2-mode");
 	m->base_path = read_base_path(r, m, root);
 	m->title = m->title ? m->title : title_derive(a, m->base_path);
+	hosts_read(m);
 	m->tier = extension_tier_of(r, NULL, root);
 	m->hooks = extension_hooks_of(r, root);
 	m->contract.transport = transport_of(r, root);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "compiler/levels.h"
+#include "compiler/setting/hosts.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
 #include "lib/api/api.h"
@@ -376,6 +377,7 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 		return; /* unknown fields are reported once, for the root */
 	json_foreach (v, m->fields.at)
 		if (!str_eq(json_key(v), "operations") && !str_eq(json_key(v), "routes") &&
+			!str_eq(json_key(v), FIELD_HOSTS) &&
 			!str_eq(json_key(v), API_SETTING_NAMESPACE) &&
 			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
 			!str_eq(json_key(v), FIELD_API_POLICIES) &&

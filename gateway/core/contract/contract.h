@@ -539,6 +539,8 @@ struct contract_api {
 	const char *version;
 	const char *base_path;	 /* "/store/v1.0.0", never with a trailing slash; "" is the root */
 	const char *auth_header; /* lower case: "authorization" */
+	/* The names at which a shared gateway serves it. Without any, that is every host. */
+	struct contract_words hosts;
 	/* Before a token or an API key, besides Bearer. "": no word. NULL: only Bearer, and no
 	 * keys. */
 	const char *auth_scheme;

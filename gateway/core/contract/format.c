@@ -13,6 +13,7 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/core/validate/parameter.h"
 #include "gateway/schema/schema.h"
+#include "lib/api/host.h"
 #include "lib/json/json.h"
 
 enum {
@@ -225,6 +226,7 @@ static const struct row api_rows[] = {
 	{ "title", ROW_TEXT, ONE(title), REQUIRED },
 	{ "version", ROW_TEXT, ONE(version), REQUIRED },
 	{ "basePath", ROW_TEXT, ONE(base_path), REQUIRED },
+	{ "hosts", ROW_TEXT, ALL(hosts, MAX_HOSTS), .max = MAX_HOST_BYTES },
 	{ "authHeader", ROW_TEXT, ONE(auth_header), REQUIRED, .max = 128, A_HEADER },
 	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "tokenCookie", ROW_TEXT, ONE(token_cookie), .max = 128 },

@@ -3,6 +3,7 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/http/segment.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
@@ -58,9 +59,19 @@ static bool prefix_has_operations(const struct contract_api *api, const char *pr
 	return false;
 }
 
+/* All documents of an API have the same hosts. */
+struct vec member_hosts_of(struct arena *a, const struct contract *c)
+{
+	struct vec hosts = { 0 };
+
+	for (size_t i = 0; c->n_apis > 0 && i < c->apis[0].hosts.n; i++)
+		vec_add(a, &hosts, arena_dup(a, c->apis[0].hosts.at[i]));
+	return hosts;
+}
+
 struct member_paths member_paths_of(struct arena *a, const struct contract *c)
 {
-	struct member_paths paths = { 0 };
+	struct member_paths paths = { .hosts = member_hosts_of(a, c) };
 
 	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++) {
 		vec_add(a, &paths.base, arena_dup(a, *api->base_path ? api->base_path : "/"));
@@ -72,6 +83,29 @@ struct member_paths member_paths_of(struct arena *a, const struct contract *c)
 					arena_printf(a, "%s%s", api->base_path, prefix));
 		}
 	}
+	return paths;
+}
+
+const char *member_paths_write(struct arena *a, const struct member_paths *paths)
+{
+	const char *text = "";
+
+	vec_foreach (const char *, path, &paths->base)
+		text = arena_printf(a, "%s%s\n", text, path);
+	vec_foreach (const char *, host, &paths->hosts)
+		text = arena_printf(a, "%s%s\n", text, host);
+	return text;
+}
+
+struct member_paths member_paths_read(struct arena *a, const char *text)
+{
+	struct member_paths paths = { 0 };
+	struct span rest = span_of(text);
+
+	for (struct span line; span_next(&rest, '\n', &line);)
+		if (line.n > 0)
+			vec_add(a, line.at[0] == '/' ? &paths.base : &paths.hosts,
+				arena_dupn(a, line.at, line.n));
 	return paths;
 }
 
@@ -114,6 +148,8 @@ const char *member_paths_conflict(struct arena *a, const struct member_paths *ow
 {
 	const struct member_paths *const both[] = { own, other };
 
+	if (!hosts_overlap(&own->hosts, &other->hosts))
+		return NULL;
 	vec_foreach (const char *, x, &own->base)
 		vec_foreach (const char *, y, &other->base) {
 			const char *conflict = base_paths_overlap(x, y)
@@ -152,7 +188,7 @@ const char *member_contracts_conflict(
 
 	if (!path)
 		path = metadata_overlap(a, own, &y);
-	if (!path)
+	if (!path || !hosts_overlap(&x.hosts, &y.hosts))
 		return member_paths_conflict(a, &x, &y, name);
 	return arena_printf(a,
 		"this API and API \"%s\" both claim %.200s, one of them for MCP metadata; choose another base path",

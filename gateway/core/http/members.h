@@ -28,12 +28,20 @@ bool base_paths_overlap(const char *x, const char *y);
 struct member_paths {
 	struct vec base;
 	struct vec vacated; /* every call at or below these gets 404 */
+	struct vec hosts;   /* where it has these paths; empty for every host */
 };
 
 struct member_paths member_paths_of(struct arena *a, const struct contract *c);
+struct vec member_hosts_of(struct arena *a, const struct contract *c);
+
+/* Write and read the file base-paths, which has a line for each base path and each host. The text
+ * may be NULL. */
+const char *member_paths_write(struct arena *a, const struct member_paths *paths);
+struct member_paths member_paths_read(struct arena *a, const char *text);
 
 /* Returns NULL if a member with the paths `own` can stand beside the API `name`, which has the
- * paths `other`. Otherwise it returns a message with the conflict and its remedy. */
+ * paths `other`, as it always can if they share no host. Otherwise it returns a message with the
+ * conflict and its remedy. */
 const char *member_paths_conflict(struct arena *a, const struct member_paths *own,
 	const struct member_paths *other, const char *name);
 
