@@ -5,6 +5,7 @@
 #include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
+#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
@@ -135,7 +136,7 @@ struct route httproute_read(struct arena *a, const struct json *object)
 	json_foreach (match, matches) {
 		const char *path = json_str(json_path(match, "path", "value", NULL));
 
-		paths[n++] = path ? route_base_path(a, path) : "/";
+		paths[n++] = path ? percent_decode_string(a, path) : "/";
 	}
 	return (struct route){ KIND_HTTP_ROUTE, ref_of(object).name,
 		first_host(json_get(spec, "hostnames")), paths, n, object };

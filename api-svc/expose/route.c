@@ -1,7 +1,5 @@
 #include "api-svc/expose/route.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
@@ -24,22 +22,6 @@ char *route_url_path(struct arena *a, const char *base_path)
 		else
 			percent_add_component(&s, (const char[]){ *c, '\0' });
 	return s.ptr;
-}
-
-char *route_base_path(struct arena *a, const char *url_path)
-{
-	char *path = arena_alloc(a, strlen(url_path) + 1);
-	size_t n = 0;
-
-	for (const char *c = url_path; *c; c++) {
-		if (*c == '%' && isxdigit((unsigned char)c[1]) && isxdigit((unsigned char)c[2])) {
-			path[n++] = (char)strtol((const char[]){ c[1], c[2], '\0' }, NULL, 16);
-			c += 2;
-		} else {
-			path[n++] = *c;
-		}
-	}
-	return path;
 }
 
 struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text)

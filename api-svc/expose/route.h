@@ -27,9 +27,6 @@ extern const char *const route_all_paths[1];
 /* Percent-encodes a base path for a URL. */
 char *route_url_path(struct arena *a, const char *base_path);
 
-/* Reverses route_url_path. */
-char *route_base_path(struct arena *a, const char *url_path);
-
 /* Parses "namespace/name", or "name" for a Gateway in the API's namespace. */
 struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
 
