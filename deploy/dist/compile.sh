@@ -10,6 +10,14 @@ compiler=$(compiler_of "$1")
 sysroot=build/$1/debian
 [[ -f $sysroot/complete ]] || { echo "compile: $sysroot is missing: run deploy/dist/debian.sh $1" >&2 && exit 1; }
 
+# make compares only times, so it would keep the objects of a compiler that is not pinned any more.
+version=$("$compiler-gcc" --version)
+if [[ $version != "$(cat "build/$1/release/compiler" 2>/dev/null)" ]]; then
+	rm -rf "build/$1/release"
+	mkdir -p "build/$1/release"
+	echo "$version" >"build/$1/release/compiler"
+fi
+
 export PKG_CONFIG_SYSROOT_DIR=$sysroot PKG_CONFIG_LIBDIR=$sysroot/usr/lib/$triplet/pkgconfig:$sysroot/usr/share/pkgconfig
 # Only the programs of this machine's architecture can be trained: see training/module.mk.
 training=("TRAINING=build/$1/release/training" SYSROOT=)
