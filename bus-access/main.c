@@ -247,22 +247,6 @@ static void reconcile_and_requeue(struct loop *l)
 		l->backoff_ms *= 2;
 }
 
-static bool probe_open(struct loop *l, struct err *err)
-{
-	char *end = NULL;
-	const long port = strtol(l->options.listen_port, &end, 10);
-
-	if (*end || port < -1 || port > UINT16_MAX)
-		return err_set(err, ERR_INVALID,
-			"listen-port is \"%s\": use a number from -1 to %d", l->options.listen_port,
-			UINT16_MAX);
-	/* Port -1 turns the probes off. */
-	if (port < 0)
-		return true;
-	l->probe = probe_new((int)port, err);
-	return l->probe != NULL;
-}
-
 /* Queries the server's /healthz. In a cluster it fails until there is a leader and the streams have
  * caught up. */
 static bool server_is_healthy(void)
@@ -423,7 +407,7 @@ int main(int argc, char **argv)
 	else if (is_prepare)
 		ok = namespaces_list(&l, &err) && prepare(&l, &err);
 	else
-		ok = probe_open(&l, &err) && serve(&l, &err);
+		ok = probe_open(l.options.listen_port, &l.probe, &err) && serve(&l, &err);
 	if (!ok)
 		log_error("cannot start", kv_str("err", err.msg));
 	bus_free(l.quotas.bus);

@@ -13,6 +13,7 @@
 #include "lib/base/err.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/svc/options.h"
@@ -117,12 +118,10 @@ static bool read_start_settings(
 static const char *address_to_name(struct arena *a, const char *address)
 {
 	const char *colon = strrchr(address, ':');
-	char *end = NULL;
-	const long port = colon ? strtol(colon + 1, &end, 10) : 0;
 	struct in_addr ip;
 	const char *host;
 
-	if (port < 1 || port > MAX_PORT || *end)
+	if (!colon || integer_or(colon + 1, 1, MAX_PORT, 0) == 0)
 		return NULL;
 	host = arena_dupn(a, address, (size_t)(colon - address));
 	if (!name_is_subdomain(host))

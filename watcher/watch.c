@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/bus/bus.h"
 #include "lib/bus/topology.h"
@@ -209,26 +210,10 @@ static bool watcher_once(struct watcher *w)
 static bool parse_number(
 	const char *what, const char *text, long least, long most, long *ret, struct err *err)
 {
-	char *end = NULL;
-
-	errno = 0;
-	*ret = strtol(text, &end, 10);
-	if (errno || end == text || *end || *ret < least || *ret > most)
+	if (!integer_parse(span_of(text), least, most, ret))
 		return err_set(err, ERR_INVALID, "%s: \"%s\" is not a number from %ld to %ld", what,
 			text, least, most);
 	return true;
-}
-
-static bool open_probe(struct watcher *w, struct err *err)
-{
-	long port;
-
-	if (!parse_number("listen-port", w->options.listen_port, -1, 65535, &port, err))
-		return false;
-	if (port < 0)
-		return true;
-	w->probe = probe_new((int)port, err);
-	return w->probe != NULL;
 }
 
 static void open_turn(struct watcher *w)
@@ -263,7 +248,7 @@ static bool open_all(struct watcher *w, struct err *err)
 		!parse_number("bus-replicas", o->bus_replicas, 1, 5, &w->bus_replicas, err) ||
 		!parse_number(
 			"bus-volume-gib", o->bus_volume_gib, 1, 999, &w->bus_volume_gib, err) ||
-		!open_probe(w, err))
+		!probe_open(o->listen_port, &w->probe, err))
 		return false;
 	if (!(w->kube = kube_new(&kube, err)) || !(w->bus = bus_new(&bus, err)))
 		return false;

@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -50,9 +51,8 @@ const char *alb_name_part(const struct inputs *in, const char *path)
 static long root_order(const struct inputs *in)
 {
 	const char *text = json_get_str(in->conf.ingress.annotations, ANNOTATION_ORDER);
-	const long order = text ? strtol(text, NULL, 10) : 0;
 
-	return order >= -MAX_ORDER && order <= MAX_ORDER ? order : 0;
+	return integer_or(text, -MAX_ORDER, MAX_ORDER, 0);
 }
 
 /* During a rollout, an Ingress also keeps its former base paths. The shallowest one decides, so

@@ -15,6 +15,7 @@
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
 #include "lib/base/hash.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
@@ -69,7 +70,7 @@ void follow_read(struct inputs *in)
 	(void)source_read(in->world, in->api.from_service, &s);
 	port = meta_annotation(stored_map(in->world), ANNOTATION_PORT);
 	if (s.port == 0)
-		s.port = port ? strtoll(port, NULL, 10) : HTTP_PORT;
+		s.port = integer_or(port, 1, UINT16_MAX, HTTP_PORT);
 	settings = json_dup(a, in->api.settings);
 	in->api.settings = settings;
 	json_set(a, settings, "backends",

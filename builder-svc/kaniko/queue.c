@@ -7,6 +7,7 @@
 #include "builder-svc/kaniko/job.h"
 #include "builder-svc/kaniko/status.h"
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
@@ -28,9 +29,8 @@ static const char queued[] = LABEL_BUILD_STATE "=queued";
 size_t queue_slots(const struct build *b)
 {
 	const char *text = json_get_str(b->w->env, "BUILD_PARALLELISM");
-	long n = text ? strtol(text, NULL, 10) : 0;
 
-	return n >= 1 && n <= 1000 ? (size_t)n : PARALLELISM;
+	return (size_t)integer_or(text, 1, 1000, PARALLELISM);
 }
 
 static const struct world_list *jobs_listed(const struct build *b, const char *selector)

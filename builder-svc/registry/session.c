@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/integer.h"
 #include "lib/base/percent.h"
 #include "lib/json/json.h"
 
@@ -75,8 +76,6 @@ static bool request_send(struct session *s, struct arena *a, struct http_request
 	const char *header, const char *authorization, struct http_response *ret, struct err *err)
 {
 	const char *headers[] = { header, NULL, NULL };
-	const char *retry_after;
-	long seconds;
 
 	/* Use the first free slot, because NULL ends the list. */
 	if (authorization)
@@ -91,10 +90,8 @@ static bool request_send(struct session *s, struct arena *a, struct http_request
 	}
 	if (ret->status != 429)
 		return true;
-	retry_after = http_header(ret, "Retry-After");
-	seconds = retry_after ? strtol(retry_after, NULL, 10) : 0;
-	s->retry_after_s =
-		seconds > 0 && seconds <= MAX_RETRY_AFTER_S ? (int)seconds : RETRY_AFTER_S;
+	s->retry_after_s = (int)integer_or(
+		http_header(ret, "Retry-After"), 1, MAX_RETRY_AFTER_S, RETRY_AFTER_S);
 	return err_set(err, ERR_UNAVAILABLE, "%s limits the rate of requests (HTTP 429)", q.whom);
 }
 

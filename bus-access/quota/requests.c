@@ -8,6 +8,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/bus/admin.h"
 #include "lib/bus/topology.h"
@@ -35,10 +36,9 @@ bool quotas_open(struct quota_store *s, const struct options *o, struct err *err
 		.subject = QUOTA_REQUEST_PREFIX ">",
 		.queue = BUS_ACCESS,
 		.is_local = true };
-	char *end = NULL;
-	const long mib = strtol(o->quota_store_mib, &end, 10);
+	int64_t mib = 0;
 
-	if (*end || mib < 1 || mib > MAX_STORE_MIB)
+	if (!integer_parse(span_of(o->quota_store_mib), 1, MAX_STORE_MIB, &mib))
 		return err_set(err, ERR_INVALID,
 			"quota-store-mib is \"%s\": use a number from 1 to %d", o->quota_store_mib,
 			MAX_STORE_MIB);

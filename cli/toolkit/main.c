@@ -19,6 +19,7 @@
 #include "lib/base/err.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 #include "lib/json/json.h"
@@ -372,9 +373,9 @@ static int prove(struct arena *a, int argc, char **argv)
 	if (!parse(argc, argv, &o) || optind < argc || !o.contract || !o.url)
 		return misuse("prove needs --contract FILE and --url URL");
 	if (o.wait) {
-		long seconds = strtol(o.wait, NULL, 10);
+		int64_t seconds = 0;
 
-		if (seconds < 0 || seconds > 600)
+		if (!integer_parse(span_of(o.wait), 0, 600, &seconds))
 			return misuse("--wait takes 0 to 600 seconds");
 		wait_ms = (int)seconds * 1000;
 	}

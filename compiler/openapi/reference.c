@@ -2,6 +2,7 @@
 
 #include "compiler/openapi/reader.h"
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/map.h"
 #include "lib/base/percent.h"
 #include "lib/base/str.h"
@@ -30,13 +31,13 @@ static char *pointer_token(struct arena *a, const char *at, size_t n)
 
 const struct json *reference_child(const struct json *v, const char *token)
 {
-	size_t n = strlen(token);
+	int64_t index = 0;
 
 	if (!json_is_array(v))
 		return json_get(v, token);
-	if (n == 0 || n > 6 || strspn(token, "0123456789") != n)
+	if (!integer_parse(span_of(token), 0, INT32_MAX, &index))
 		return NULL;
-	return json_at(v, (size_t)strtoul(token, NULL, 10));
+	return json_at(v, (size_t)index);
 }
 
 /* json_get is linear, and a document may have thousands of components. */

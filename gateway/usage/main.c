@@ -15,6 +15,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 enum {
@@ -27,13 +28,9 @@ enum {
 static bool read_seconds(int64_t *ret, struct err *err)
 {
 	const char *text = getenv("GATEWAY_USAGE_SECONDS");
-	size_t n = text ? strspn(text, "0123456789") : 0;
 
 	*ret = DEFAULT_S;
-	if (!text)
-		return true;
-	*ret = strtol(text, NULL, 10);
-	return (n > 0 && n < 6 && text[n] == '\0' && *ret > 0 && *ret <= MAX_S) ||
+	return !text || integer_parse(span_of(text), 1, MAX_S, ret) ||
 	       err_set(err, ERR_INVALID,
 		       "GATEWAY_USAGE_SECONDS: \"%.100s\", expected a number from 1 to %d", text,
 		       MAX_S);

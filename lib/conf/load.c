@@ -5,6 +5,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/conf/keys.h"
@@ -75,28 +76,11 @@ static const struct resources build_paths = {
 
 /* ---- one value ---- */
 
-static bool parse_int(const char *text, int64_t *ret)
-{
-	bool negative = *text == '-';
-	int64_t n = 0;
-
-	text += negative;
-	if (!isdigit((unsigned char)*text))
-		return false;
-	for (; isdigit((unsigned char)*text); text++) {
-		if (n > (INT64_MAX - 9) / 10)
-			return false;
-		n = n * 10 + (*text - '0');
-	}
-	*ret = negative ? -n : n;
-	return *text == '\0';
-}
-
 static const char *read_int(const struct conf_key *k, const char *text, struct arena *a, void *ret)
 {
 	int64_t n;
 
-	if (!parse_int(text, &n) || n < k->min || n > k->max)
+	if (!integer_parse(span_of(text), k->min, k->max, &n))
 		return k->max == INT64_MAX ? "a whole number"
 					   : arena_printf(a, "a whole number from %lld to %lld",
 						     (long long)k->min, (long long)k->max);

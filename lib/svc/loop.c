@@ -51,17 +51,6 @@ static struct json *read_env(struct arena *a, const char *const *names)
 	return env;
 }
 
-static bool parse_port(const char *text, long *ret, struct err *err)
-{
-	char *end = NULL;
-
-	errno = 0;
-	*ret = strtol(text, &end, 10);
-	if (errno || end == text || *end || *ret < -1 || *ret > 65535)
-		return err_set(err, ERR_INVALID, "listen-port: \"%s\" is not a port number", text);
-	return true;
-}
-
 static void wait_for_responses(void *kube, int timeout_ms)
 {
 	kube_turn(kube, timeout_ms);
@@ -83,11 +72,8 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.ca_file = o->nats_ca,
 		.ca_pem = o->nats_ca_pem,
 		.is_stopping = signals_stop_requested };
-	long port;
 
-	if (!parse_port(o->listen_port, &port, err))
-		return false;
-	if (port >= 0 && !(l->probe = probe_new((int)port, err)))
+	if (!probe_open(o->listen_port, &l->probe, err))
 		return false;
 	if (!(l->kube = kube_new(&kube, err)) || !(l->bus = bus_new(&bus, err)))
 		return false;

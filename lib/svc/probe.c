@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 enum {
@@ -101,7 +102,7 @@ static enum MHD_Result answer(void *arg, struct MHD_Connection *c, const char *u
 	return reply_text(c, MHD_HTTP_NOT_FOUND, "try /healthz, /readyz or /metrics\n");
 }
 
-struct probe *probe_new(int port, struct err *err)
+static struct probe *probe_new(int port, struct err *err)
 {
 	struct probe *p = calloc(1, sizeof(*p));
 
@@ -122,6 +123,20 @@ struct probe *probe_new(int port, struct err *err)
 	err_set(err, ERR_UNAVAILABLE, "cannot listen on port %d for probes and metrics", port);
 	probe_free(p);
 	return NULL;
+}
+
+bool probe_open(const char *port, struct probe **ret, struct err *err)
+{
+	int64_t number = 0;
+
+	*ret = NULL;
+	if (!integer_parse(span_of(port), -1, UINT16_MAX, &number))
+		return err_set(err, ERR_INVALID,
+			"listen-port is \"%s\": use a number from -1 to %d", port, UINT16_MAX);
+	if (number < 0)
+		return true;
+	*ret = probe_new((int)number, err);
+	return *ret != NULL;
 }
 
 void probe_free(struct probe *p)

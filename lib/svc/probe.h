@@ -14,8 +14,8 @@
 struct err;
 struct probe;
 
-/* port 0: any free one. NULL on failure. */
-struct probe *probe_new(int port, struct err *err) MUST_CHECK;
+/* Listens on the port, or on any free one for "0". For "-1", it sets *ret to NULL and succeeds. */
+bool probe_open(const char *port, struct probe **ret, struct err *err) MUST_CHECK;
 void probe_free(struct probe *p); /* accepts NULL */
 
 /* Called by the loop once per turn; all three accept a NULL probe. */

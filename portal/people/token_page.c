@@ -5,6 +5,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
@@ -96,7 +97,7 @@ void token_page_add(struct txn *t)
 {
 	const char *name = web_get(&t->request->form, "name");
 	const char *days = web_get(&t->request->form, "days");
-	const long n = days ? strtol(days, NULL, 10) : 0;
+	const long n = integer_or(days, 0, INT32_MAX, 0);
 	const struct json *s = require_session(t);
 	const char *error;
 	const char *token;

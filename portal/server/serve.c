@@ -367,22 +367,6 @@ static void requests_drain(struct serving *s)
 
 /* ---- startup and shutdown ---- */
 
-static bool open_probe(struct serving *s, struct err *err)
-{
-	char *end;
-	long port = strtol(s->options.listen_port, &end, 10);
-
-	if (end == s->options.listen_port || *end || port < -1 || port > 65535)
-		return err_set(err, ERR_INVALID,
-			"listen-port: \"%s\" is not a number from -1 to 65535",
-			s->options.listen_port);
-	/* Port -1 turns the probes off. */
-	if (port < 0)
-		return true;
-	s->probe = probe_new((int)port, err);
-	return s->probe != NULL;
-}
-
 static bool open_server(struct serving *s, struct err *err)
 {
 	struct web_handler handler;
@@ -421,8 +405,8 @@ static bool open_all(struct serving *s, struct err *err)
 
 	portal_init(&s->portal, o->portal_namespace, o->system_namespace, o->portal_url);
 	s->portal.is_loading = true;
-	if (!open_probe(s, err) || !(s->kube = kube_new(&kube, err)) || !open_bus(s, err) ||
-		!open_server(s, err))
+	if (!probe_open(s->options.listen_port, &s->probe, err) ||
+		!(s->kube = kube_new(&kube, err)) || !open_bus(s, err) || !open_server(s, err))
 		return false;
 	set_tasks(s);
 	watch_all(s);

@@ -1,6 +1,7 @@
 /* Usage by application and by API, and the callers that a new document would break. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
@@ -29,11 +30,10 @@ static struct json *read_report(
 	struct txn *t, const char *api, const char *application, int64_t default_days)
 {
 	const char *text = web_get(&t->request->query, "days");
-	char *end = NULL;
-	const int64_t days = text ? strtoll(text, &end, 10) : default_days;
+	int64_t days = default_days;
 	const struct vec *totals;
 
-	if (text && (*end || days < 1 || days > TOTAL_DAYS)) {
+	if (text && !integer_parse(span_of(text), 1, TOTAL_DAYS, &days)) {
 		fault_reply(t, 400, "days is \"%.50s\": use 1 to %d", text, TOTAL_DAYS);
 		return NULL;
 	}

@@ -13,6 +13,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
+#include "lib/base/integer.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 
@@ -475,13 +476,11 @@ static int listen_loopback(const char *where, struct err *err)
 	struct sockaddr_in at = { .sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
 	const char *colon = strrchr(where, ':');
-	char *end = NULL;
-	long port = colon ? strtol(colon + 1, &end, 10) : -1;
+	const int64_t port = colon ? integer_or(colon + 1, 0, UINT16_MAX, -1) : -1;
 	const int on = 1;
 	int fd;
 
-	if (port < 0 || port > 65535 || end == colon + 1 || *end ||
-		!str_starts(where, "127.0.0.1:")) {
+	if (port < 0 || !str_starts(where, "127.0.0.1:")) {
 		err_set(err, ERR_INVALID,
 			"listen: \"%s\" is neither the path of a socket nor 127.0.0.1:port", where);
 		return -1;

@@ -7,6 +7,7 @@
 #include "cli/apictl/cli/duration.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 #define TEXT(field) FLAG_TEXT, offsetof(struct args, field)
@@ -214,15 +215,9 @@ static const struct flag_row *row_by_letter(const char *flags, char letter)
 
 static bool parse_number(const char *flag, const char *text, int64_t *ret, struct err *err)
 {
-	char *end;
-	long long n;
-
-	errno = 0;
-	n = strtoll(text, &end, 10);
-	if (end == text || *end || errno || n < 0 || n > INT_MAX)
+	if (!integer_parse(span_of(text), 0, INT_MAX, ret))
 		return err_set(err, ERR_INVALID, "%s: \"%s\" is not a number, expected 0 or more",
 			flag, text);
-	*ret = n;
 	return true;
 }
 

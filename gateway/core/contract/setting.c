@@ -9,6 +9,7 @@
 #include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz"
@@ -33,9 +34,9 @@ static bool digits_are_valid(const struct setting_variable *s UNUSED, const char
 
 static bool number_is_valid(const struct setting_variable *s, const char *text)
 {
-	const unsigned long n = strtoul(text, NULL, 10);
+	int64_t n = 0;
 
-	return *text && digits_are_valid(s, text) && n >= s->min && n <= s->max;
+	return integer_parse(span_of(text), s->min, s->max, &n);
 }
 
 static bool log_level_is_valid(const struct setting_variable *s UNUSED, const char *text)
@@ -259,7 +260,7 @@ bool setting_read_number(const char *variable, const char *text, unsigned int *r
 
 	if (!s || s->is_valid != number_is_valid)
 		return err_set(err, ERR_INVALID, "%s: is not a number of the gateway", variable);
-	*ret = text ? (unsigned int)strtoul(text, NULL, 10) : s->default_number;
+	*ret = (unsigned int)integer_or(text, s->min, s->max, s->default_number);
 	return !text || setting_check(variable, text, err);
 }
 

@@ -3,6 +3,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 static bool host_ok(const char *host, size_t n)
@@ -20,16 +21,9 @@ static bool host_ok(const char *host, size_t n)
 
 static bool port_of(const char *text, size_t n, uint16_t *ret)
 {
-	unsigned int port = 0;
+	int64_t port = 0;
 
-	if (n == 0 || n > 5)
-		return false;
-	for (size_t i = 0; i < n; i++) {
-		if (!isdigit((unsigned char)text[i]))
-			return false;
-		port = port * 10 + (unsigned int)(text[i] - '0');
-	}
-	if (port == 0 || port > UINT16_MAX)
+	if (!integer_parse((struct span){ text, n }, 1, UINT16_MAX, &port))
 		return false;
 	*ret = (uint16_t)port;
 	return true;

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 
 /* Returns the longest prefix that consists of letters, digits and the given punctuation. */
@@ -18,17 +19,12 @@ static struct span prefix_of(struct span s, const char *punctuation)
 
 static bool port_parse(struct span digits, uint16_t *ret)
 {
-	unsigned int port = 0;
+	int64_t port = 0;
 
-	for (size_t i = 0; i < digits.n; i++) {
-		if (!isdigit((unsigned char)digits.at[i]))
-			return false;
-		port = port * 10 + (unsigned int)(digits.at[i] - '0');
-		if (port > UINT16_MAX)
-			return false;
-	}
+	if (digits.n > 0 && !integer_parse(digits, 1, UINT16_MAX, &port))
+		return false;
 	*ret = (uint16_t)port;
-	return port > 0 || digits.n == 0;
+	return true;
 }
 
 bool origin_parse_authority(struct span authority, struct origin *ret)

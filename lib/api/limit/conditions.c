@@ -7,13 +7,14 @@
 #include "lib/api/finding.h"
 #include "lib/api/limit/policy.h"
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 static const int64_t most_bytes = INT64_C(1) << 53; /* what JSON holds exactly */
 
 enum {
-	MAX_DIGITS = 9,	 /* of an amount */
+	MAX_AMOUNT = 999999999,
 	MAX_TEXT = 1024, /* of a name or value */
 };
 
@@ -55,19 +56,19 @@ static void read_bandwidth(
 	struct findings *f, const char *path, const struct json *o, struct policy *ret)
 {
 	struct bandwidth w = { 0 };
-	size_t digits;
+	int64_t amount;
 
 	if (!field_given(o, "dataAmount") && !field_given(o, "dataUnit"))
 		return;
 	fields_read(f, path, o, bandwidth_fields, ARRAY_LEN(bandwidth_fields), &w);
 	if (!w.amount || !w.unit)
 		return;
-	digits = strspn(w.amount, "0123456789");
-	if (digits == 0 || digits > MAX_DIGITS || w.amount[digits] || atoll(w.amount) == 0)
+	amount = integer_or(w.amount, 1, MAX_AMOUNT, 0);
+	if (amount == 0)
 		invalid(f, path, "dataAmount", "a whole number from 1 to 999999999, in quotes");
 	if (unit_bytes(w.unit) == 0)
 		invalid(f, path, "dataUnit", "KB, MB or GB");
-	ret->bytes = atoll(w.amount) * unit_bytes(w.unit);
+	ret->bytes = amount * unit_bytes(w.unit);
 	if (ret->bytes > most_bytes)
 		invalid(f, path, "dataAmount", "an amount of at most 8388608 GB");
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
@@ -48,7 +49,7 @@ static bool read_validity(struct txn *t, const struct json *v, int64_t default_s
 	int64_t n = 0;
 
 	if (json_str(v))
-		n = strtoll(json_str(v), NULL, 10);
+		n = integer_or(json_str(v), 0, INT64_MAX, 0);
 	else
 		(void)json_int(v, &n);
 	*ret = n > 0 ? n : default_s;

@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
@@ -218,18 +219,6 @@ static bool find_highest(void *arg, const char *text, size_t n)
 	return true;
 }
 
-/* Parses a positive number. For any other text, sets *ret to 0 and returns false. */
-static bool read_number(const char *text, int64_t *ret)
-{
-	char *end = NULL;
-
-	*ret = text ? strtoll(text, &end, 10) : 0;
-	if (*ret > 0 && *end == '\0')
-		return true;
-	*ret = 0;
-	return false;
-}
-
 /* Takes the next application number from a ConfigMap that all replicas share. Concurrent writes
  * conflict, so no number is used twice. A lost counter restarts above the highest number in use. */
 static bool next_number(struct txn *t, int64_t *ret)
@@ -240,7 +229,8 @@ static bool next_number(struct txn *t, int64_t *ret)
 
 	if (!txn_get(t, ref, &before))
 		return false;
-	if (!read_number(json_get_str(json_get(before, "data"), "last"), ret))
+	*ret = integer_or(json_get_str(json_get(before, "data"), "last"), 1, INT64_MAX - 1, 0);
+	if (*ret == 0)
 		indexer_each(t->portal->applications, NULL, find_highest, &s);
 	++*ret;
 	txn_put_config_map(t, before, COUNTER_CONFIG_MAP,

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/integer.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/suspension.h"
@@ -14,17 +15,14 @@
 #include "portal/token/oauth/oauth.h"
 
 enum {
-	LIFE_DIGITS = 9,
+	MAX_REQUESTED_LIFE_S = 999999999,
 };
 
 /* Returns validity_period, or 0 if it is not a number. That is no error, because some WSO2 clients
  * send the character with code 3600 (U+0E10) instead of the text "3600". */
 static int64_t requested_life_s(const struct txn *t)
 {
-	const char *text = oauth_field(t, "validity_period");
-	size_t n = text ? strspn(text, "0123456789") : 0;
-
-	return n > 0 && n <= LIFE_DIGITS && text[n] == '\0' ? strtoll(text, NULL, 10) : 0;
+	return integer_or(oauth_field(t, "validity_period"), 0, MAX_REQUESTED_LIFE_S, 0);
 }
 
 /* ---- applications ---- */
