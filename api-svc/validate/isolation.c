@@ -244,9 +244,10 @@ static const struct field_check {
 	{ "service.annotations", check_annotations },
 	{ "service.loadBalancerClass", check_balancer_class },
 	{ "service.loadBalancerSourceRanges", check_balancer_ranges },
-	/* workload/acme.c checks these hosts, because allowedHosts also applies without isolation.
-	 */
+	/* workload/acme.c and shared/hosts.c check these hosts, because allowedHosts also applies
+	 * without isolation. */
 	{ "service.acmeHosts", NULL },
+	{ "hosts[].", NULL },
 };
 
 static const struct field_check *check_find(const struct spec_field *row)

@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/derived_name.h"
+#include "lib/api/host_fields.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/gzip.h"
@@ -16,7 +17,6 @@
 #define PATH "spec.service.acmeHosts"
 
 enum {
-	MAX_HOSTS = 16,
 	SOLVER_PORT = 8089,
 };
 

@@ -601,6 +601,14 @@ spec:
                   description: >-
                     A SharedGateway in the same namespace whose pods serve this API. The fields for pods and Services then belong
                     in the SharedGateway. By default, the API has its own pods.
+                hosts:
+                  type: array
+                  description: >-
+                    The names in the SharedGateway's spec.hosts at which this member is served. By default, it is served at every
+                    host.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items: {type: string}
                 replicas:
                   type: integer
                   format: int64
@@ -766,7 +774,7 @@ spec:
                     acmeHosts:
                       type: array
                       description: >-
-                        Up to 16 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
+                        Up to 100 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
                         With this field, the gateway starts before the Secret of tlsSecretName exists.
                       x-kubernetes-list-type: atomic
                       items: {type: string}

@@ -40,9 +40,29 @@ spec:
             metadata: {type: object}
             spec:
               type: object
-              description: The desired state. Each field has the same meaning as in an API with its own pods.
+              description: The desired state. Except for hosts, each field has the same meaning as in an API with its own pods.
               default: {}
               properties:
+                hosts:
+                  type: array
+                  description: The host names that members may name in their spec.hosts.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required: [name]
+                    properties:
+                      name: {type: string, description: "A host name such as api.example.com, or a wildcard for one label such as *.apps.example.com."}
+                      tlsSecretName:
+                        type: string
+                        description: >-
+                          A Secret of type kubernetes.io/tls with this host's certificate. While it is unset, missing or broken,
+                          the host has the gateway's certificate.
+                      redirectTo:
+                        type: string
+                        description: >-
+                          An exact host of this list, to which all calls are redirected with status 308. That host must not
+                          redirect.
                 replicas:
                   type: integer
                   format: int64
@@ -162,7 +182,7 @@ spec:
                     acmeHosts:
                       type: array
                       description: >-
-                        Up to 16 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
+                        Up to 100 host names whose HTTP-01 challenges port 80 forwards to cert-manager's solver. Needs redirectHTTP.
                         With this field, the gateway starts before the Secret of tlsSecretName exists.
                       x-kubernetes-list-type: atomic
                       items: {type: string}

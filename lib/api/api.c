@@ -3,6 +3,7 @@
 #include "lib/api/document/groups.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
+#include "lib/api/host_fields.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -54,7 +55,13 @@ struct written {
 	SPEC_FIELD("service.redirectHTTP", api.redirects_http, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_BOOL), \
 	SPEC_FIELD("service.acmeHosts", api.acme_hosts, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS)
 
+static const struct spec_field pod_fields[] = {
+	POD_FIELDS,
+	{ .field.key = NULL },
+};
+
 const struct spec_field shared_gateway_fields[] = {
+	SPEC_GROUP("hosts[].", EFFECT_ROLLOUT, TENANTS_CHECKED, host_fields),
 	POD_FIELDS,
 	{ .field.key = NULL },
 };
@@ -70,6 +77,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.interceptors.ballerina", api.ballerina, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("definition.interceptors.java", api.java, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("interceptorConfName", interceptor, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_SETTING("hosts", TENANTS_ALLOWED, FIELD_LIST),
 	SPEC_SETTING("basePath", TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_SETTING("publishedVersion", TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_SETTING("backends", TENANTS_ALLOWED, FIELD_LIST),
@@ -384,7 +392,11 @@ static void note_unused(const struct json *spec, const struct api *api, struct f
 
 static void check_hostname(const char *path, const char *host, struct findings *f)
 {
-	if (host && !name_is_subdomain(host))
+	if (host && host_is_wildcard(host))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"\"%.64s\" is a wildcard, expected an exact host; to serve a wildcard, list it in spec.hosts of a SharedGateway and of this API",
+			host);
+	else if (host && !name_is_subdomain(host))
 		finding_add(f, FINDING_INVALID_FIELD, path,
 			"\"%.64s\" is not a host name: write it like api.corp.example, in lower case, without https:// and path",
 			host);
@@ -452,8 +464,8 @@ struct vec api_pod_fields(struct arena *a, const struct json *object)
 	struct written w = { .api.replicas = 1 };
 	struct vec paths = { 0 };
 
-	spec_read(&ignored, json_get(object, "spec"), shared_gateway_fields, &w);
-	for (const struct spec_field *row = shared_gateway_fields; row->field.key; row++)
+	spec_read(&ignored, json_get(object, "spec"), pod_fields, &w);
+	for (const struct spec_field *row = pod_fields; row->field.key; row++)
 		if (pod_field_is_set(&row->field, &w))
 			vec_add(a, &paths, arena_printf(a, "spec.%s", row->field.key));
 	return paths;
@@ -480,6 +492,7 @@ void shared_gateway_decode(
 
 	spec_read(f, json_get(object, "spec"), shared_gateway_fields, &w);
 	*ret = w.api;
+	ret->listed_hosts = host_list_decode(a, json_get(object, "spec"), f);
 	decode_envs(a, &w, ret, f);
 	check_sizing(ret, f);
 }
@@ -499,6 +512,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	ret->settings = settings_decode(a, object);
 	if (ret->from_service)
 		from_service_decode(a, object, ret, f);
+	ret->hosts = host_names_decode(a, spec, f);
 	ret->http_route.is_set = json_is_object(json_get(spec, "httpRoute"));
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);

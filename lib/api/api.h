@@ -78,6 +78,8 @@ struct api {
 	bool has_only_routes; /* `definitions` is empty, and a generated stub is the document */
 	struct vec backend_secrets; /* const char *: Secrets with credentials for backends */
 	struct vec env;		    /* struct api_env *, each name once */
+	struct vec hosts;	    /* const char *: a member's hosts, normalised */
+	struct vec listed_hosts;    /* struct host *: spec.hosts of a SharedGateway */
 	struct api_portal portal;
 	struct api_http_route http_route;
 	const struct json *settings; /* the fields with FIELD_SETTING, unchecked; NULL: none */
@@ -139,8 +141,8 @@ char *api_fetched_name(struct arena *a, const char *api);
 /* object: the whole API object. */
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f);
 
-/* Decodes a SharedGateway, whose fields are the API's fields for pods and Services. The other
- * members of *ret are zero. */
+/* Decodes a SharedGateway, which has listed_hosts and the API's fields for pods and Services. The
+ * other members of *ret are zero. */
 void shared_gateway_decode(
 	struct arena *a, const struct json *object, struct api *ret, struct findings *f);
 

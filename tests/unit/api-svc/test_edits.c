@@ -193,6 +193,9 @@ static void each_field_has_the_effect_of_its_row(void **state UNUSED)
 	for (const struct spec_field *row = api_fields; row->field.key; row++) {
 		const char *const *edit = (const char *const[3]){ row->field.key, "true" };
 
+		/* This field needs a running SharedGateway: see shared/test_hosts.c. */
+		if (str_eq(row->field.key, "hosts"))
+			continue;
 		if (i < ARRAY_LEN(edits) && str_eq(edits[i][0], row->field.key))
 			edit = edits[i++];
 		else if (row->field.type != FIELD_BOOL)

@@ -74,8 +74,6 @@ static void what_cannot_work_is_refused_with_a_remedy(void **state UNUSED)
 			.message = "in lower case" },
 		{ .spec = "{'service':{'acmeHosts':['a=b:1,c']}}",
 			.message = "expected a host name" },
-		{ .spec = "{'service':{'acmeHosts':['a','b','c','d','e','f','g','h','i','j','k','l','m','n','o','p','q']}}",
-			.message = "the limit is 16" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

@@ -154,12 +154,17 @@ static const struct json *manual_rows_of(struct arena *a, const struct spec_fiel
 	return rows;
 }
 
-static void shared_gateway_add(struct str *s)
+static bool field_is_like_an_apis(const struct json *field)
 {
-	str_add(s,
-		"\n## SharedGateway\n\nA SharedGateway has these fields of [an API](#api), with the same meanings:\n\n");
-	json_foreach (field, json_get(schema_of(s->arena, "sharedgateways", "spec"), "properties"))
-		str_addf(s, "- `%s`\n", json_key(field));
+	return !str_starts(json_key(field), "hosts");
+}
+
+static void pod_fields_add(struct str *s, const struct json *spec)
+{
+	str_add(s, "\nIt also has these fields of [an API](#api), with the same meanings:\n\n");
+	json_foreach (field, json_get(spec, "properties"))
+		if (field_is_like_an_apis(field))
+			str_addf(s, "- `%s`\n", json_key(field));
 }
 
 /* Adds the table of a status, without the fields that have the same text in `described`. */
@@ -188,16 +193,16 @@ static void the_manual_has_the_tables(void **state UNUSED)
 	str_addn(&s, page, (size_t)(strstr(page, "\n## ") - page));
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
 		const struct json *spec = schema_of(a, kinds[i].plural, "spec");
+		const bool is_shared = kinds[i].rows == shared_gateway_fields;
 
-		if (kinds[i].rows == shared_gateway_fields) {
-			shared_gateway_add(&s);
-			continue;
-		}
 		str_addf(&s,
 			"\n## %s\n\n| Field of `spec` | Values | Meaning | Edit | Tenants |\n|---|---|---|---|---|\n",
 			kinds[i].kind);
 		json_foreach (row, manual_rows_of(a, kinds[i].rows))
-			field_add(&s, row, schema_at(a, spec, json_key(row)));
+			if (!is_shared || !field_is_like_an_apis(row))
+				field_add(&s, row, schema_at(a, spec, json_key(row)));
+		if (is_shared)
+			pod_fields_add(&s, spec);
 	}
 	status_add(a, &s, "an API", "apis", NULL);
 	status_add(a, &s, "a SharedGateway", "sharedgateways",
@@ -213,7 +218,8 @@ static void a_shared_gateway_has_the_schemas_of_the_apis_fields(void **state UNU
 	const struct json *of_api = json_get(schema_of(a, "apis", "spec"), "properties");
 
 	json_foreach (field, json_get(schema_of(a, "sharedgateways", "spec"), "properties"))
-		if (!json_equal(field, json_get(of_api, json_key(field))))
+		if (field_is_like_an_apis(field) &&
+			!json_equal(field, json_get(of_api, json_key(field))))
 			fail_msg("%s differs from deploy/crds/apis.yaml", json_key(field));
 }
 
