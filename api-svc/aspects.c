@@ -25,6 +25,7 @@
 #include "api-svc/pod/client_cas.h"
 #include "api-svc/pod/credentials.h"
 #include "api-svc/pod/deny_lists.h"
+#include "api-svc/pod/host_certificates.h"
 #include "api-svc/pod/host_routing.h"
 #include "api-svc/pod/mounts.h"
 #include "api-svc/pod/shutdown.h"
@@ -36,6 +37,7 @@
 #include "api-svc/portal/scopes.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/member.h"
+#include "api-svc/rollout/member_hosts.h"
 #include "api-svc/rollout/move.h"
 #include "api-svc/rollout/orphans.h"
 #include "api-svc/rollout/policy_update.h"
@@ -44,6 +46,7 @@
 #include "api-svc/rollout/served_securities.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/rollout/volume_sync.h"
+#include "api-svc/shared/hosts.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
 #include "api-svc/shared/pods.h"
@@ -151,8 +154,12 @@ static const struct aspect aspects[] = {
 	{ OF_ALL, .need = host_routing_need, .fill = host_routing_fill },
 	{ OF_API, .need = backend_pods_need, .finish = backend_pods_report },
 	{ OF_PODS, .apply = networkpolicy_apply },
+	{ OF_SHARED_GATEWAY, .fill = hosts_fill, .check = hosts_check },
+	{ OF_SHARED_GATEWAY, .read = host_certificates_read, .need = host_certificates_need,
+	  .fill = host_certificates_fill, .check = host_certificates_check },
 	{ OF_ALL, .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 	{ OF_MEMBER, .read = member_validate, .need = move_need },
+	{ OF_MEMBER, .read = member_hosts_read, .check = member_hosts_check },
 	{ OF_SHARED_GATEWAY, .read = shared_pods_read, .need = state_need },
 	{ OF_SHARED_GATEWAY, .need = packs_need },
 	{ OF_SHARED_GATEWAY, .need = members_need },

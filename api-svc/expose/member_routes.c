@@ -6,6 +6,8 @@
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/http/members.h"
+#include "lib/api/host.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
@@ -33,8 +35,31 @@ static void kind_check(struct inputs *in, const struct route_kind *k)
 			in->api.shared_gateway);
 }
 
+/* A route for any other host would lead its callers to other members. */
+static void route_hosts_check(struct inputs *in, const struct route *r)
+{
+	const struct vec parts = routes_by_host(in->arena, r);
+	const bool is_chosen_by_api = r->kind == KIND_INGRESS || r->kind == KIND_HTTP_ROUTE;
+	const char *field =
+		r->kind == KIND_INGRESS ? "spec.ingressHostname" : "spec.httpRoute.hostnames";
+
+	vec_foreach (const struct route *, part, &parts) {
+		const char *host = str_empty(part->host) ? "*" : part->host;
+
+		if (host_is_wildcard(host) || !vec_has_str(&in->api.hosts, host))
+			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
+				"spec.hosts: the API's %s would be for %s, which is not one of its exact hosts; %s",
+				kind_info(r->kind)->kind, host,
+				is_chosen_by_api
+					? arena_printf(in->arena, "name one of them in %s", field)
+					: "add that host, or remove spec.hosts");
+	}
+}
+
 void member_routes_read(struct inputs *in)
 {
+	struct vec routes = { 0 };
+
 	if (!in->api.shared_gateway)
 		return;
 	if (in->api.tls_secret && !ingress_is_wanted(in))
@@ -44,6 +69,10 @@ void member_routes_read(struct inputs *in)
 	for (const struct route_kind *k = route_kinds; k->kind != KIND_NONE; k++)
 		if (k->is_wanted(in))
 			kind_check(in, k);
+	if (in->api.hosts.n > 0)
+		routes_wanted(in, &routes);
+	vec_foreach (const struct route *, r, &routes)
+		route_hosts_check(in, r);
 }
 
 static const struct json *members_of(const struct inputs *in, const char *gateway)
@@ -94,10 +123,14 @@ static bool path_is_held(const struct json *own, const char *path)
 	return false;
 }
 
-/* A route may lead to a member below it that has the same hosts. */
+/* A route may lead to another member that is as public: to one below it, or to one that has
+ * overlapping paths at other hosts. */
 static bool route_exposes(
 	struct arena *a, const struct route *r, const struct json *own, const struct json *member)
 {
+	const struct vec own_names = json_texts(a, json_get(own, "hostNames"));
+	const struct vec names = json_texts(a, json_get(member, "hostNames"));
+	const struct vec published = json_texts(a, json_get(member, "hosts"));
 	struct vec hosts = { 0 };
 
 	json_foreach (taken, json_get(member, "basePaths"))
@@ -106,10 +139,14 @@ static bool route_exposes(
 				continue;
 			if (!path_is_held(own, r->paths[i]))
 				return true;
-			if (base_path_contains(r->paths[i], json_str(taken)))
+			if (base_path_contains(r->paths[i], json_str(taken)) ||
+				!hosts_overlap(&own_names, &names))
 				routes_list_hosts(a, r, &hosts);
 		}
-	return !member_has_hosts(member, &hosts);
+	vec_foreach (const char *, host, &hosts)
+		if (!routes_cover(a, &published, &names, host))
+			return true;
+	return false;
 }
 
 struct check member_route_check(const struct inputs *in, const char *gateway, const struct route *r)
@@ -120,7 +157,7 @@ struct check member_route_check(const struct inputs *in, const char *gateway, co
 		if (member != own && route_exposes(in->arena, r, own, member))
 			return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
 				PATIENCE_PRUNE,
-				"%s %s would reach API \"%s\" in SharedGateway \"%s\"; give both APIs the same host, or one of them another base path",
+				"%s %s would reach API \"%s\" in SharedGateway \"%s\"; publish both APIs alike, or give one of them another base path",
 				kind_info(r->kind)->kind, r->name, json_get_str(member, "name"),
 				gateway);
 	return CHECK_NONE;

@@ -2,8 +2,8 @@
  *
  * A member's Service selects pods that serve all members, so only the route's paths separate them.
  * A route is therefore written only after the SharedGateway has given the member its base paths
- * and hosts. It is withdrawn if it leads to another member, unless that one lies below it and has
- * the same hosts.
+ * and hosts. It is withdrawn if it leads to another member, unless that one is as public
+ * (routes_cover). A member's hosts do not separate it, because a proxy may pass on another Host.
  */
 #ifndef API_SVC_EXPOSE_MEMBER_ROUTES_H
 #define API_SVC_EXPOSE_MEMBER_ROUTES_H

@@ -211,6 +211,35 @@ void routes_list_hosts(struct arena *a, const struct route *r, struct vec *ret)
 	}
 }
 
+/* Returns the host in a text of routes_list_hosts. */
+static struct span text_host(const char *text)
+{
+	const char *word = strstr(text, " for ");
+
+	return span_before(span_of(word ? word + strlen(" for ") : text), ' ');
+}
+
+/* Returns the text without its host, which leaves what identifies the proxy. */
+static const char *text_proxy(struct arena *a, const char *text)
+{
+	const struct span host = text_host(text);
+
+	return arena_printf(a, "%.*s%s", (int)(host.at - text), text, host.at + host.n);
+}
+
+bool routes_cover(
+	struct arena *a, const struct vec *texts, const struct vec *hosts, const char *other)
+{
+	const struct span host = text_host(other);
+
+	if (hosts->n == 0 || vec_has_str(hosts, arena_dupn(a, host.at, host.n)))
+		return vec_has_str(texts, other);
+	vec_foreach (const char *, text, texts)
+		if (str_eq(text_proxy(a, text), text_proxy(a, other)))
+			return true;
+	return false;
+}
+
 struct vec routes_wanted_hosts(const struct inputs *in)
 {
 	struct vec routes = { 0 }, hosts = { 0 };

@@ -58,6 +58,12 @@ bool routes_live_call(const struct inputs *in, enum kind kind, const char *port)
  * shop.example". Two routes with the same text serve the same callers. */
 void routes_list_hosts(struct arena *a, const struct route *r, struct vec *ret);
 
+/* Returns whether a member with these texts and spec.hosts is as public as the route `other` of
+ * another member would make it. If it is served at that route's host, it needs the same text.
+ * Otherwise it needs a route of the same proxy, which may pass on any Host that a caller sends. */
+bool routes_cover(
+	struct arena *a, const struct vec *texts, const struct vec *hosts, const char *other);
+
 /* Returns these texts for all wanted routes. */
 struct vec routes_wanted_hosts(const struct inputs *in);
 

@@ -60,7 +60,6 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec.service_type,
 		.has_http_port =
 			gateway ? routes_mode_allows_http(in, mode) : routes_allow_http(in),
-		.has_tls_secret = spec.tls_secret != NULL,
 		.has_users_certificate = backend_tls_is_replaced(&in->conf, mode, &spec),
 		.trusts_proxy = proxies > 0,
 		.trusted_proxies = proxies,

@@ -11,8 +11,7 @@ struct needs;
 struct serving_pods {
 	bool has_load_balancer;
 	bool has_http_port;
-	bool has_tls_secret;	    /* spec.tlsSecretName is set */
-	bool has_users_certificate; /* they present it instead of one from the operator's CA */
+	bool has_users_certificate; /* they do not present one from the operator's CA */
 	bool trusts_proxy;
 	unsigned int trusted_proxies;
 	bool has_default_proxies; /* no setting has the number of trusted proxies */

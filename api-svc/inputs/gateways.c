@@ -6,6 +6,7 @@
 #include "api-svc/inputs/membership.h"
 #include "api-svc/names.h"
 #include "lib/api/gateway_pod.h"
+#include "lib/api/host.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -94,6 +95,7 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 		.weakens_limits = json_get_bool(state, "weakensLimits", false),
 		.address = json_get_str(state, "address"),
 		.certificate_host = json_get_str(state, "certificateHost"),
+		.hosts = json_get(state, "hosts"),
 		.unfit = json_get(state, "unfit"),
 		.unserved = json_get(state, "unserved"),
 		.default_closed_by = json_get_str(state, "defaultClosedBy"),
@@ -110,6 +112,8 @@ const char *gateways_state_text(const struct inputs *in, const struct gateway_st
 
 	json_set_str(in->arena, v, "certificateHost", state->certificate_host);
 	json_set_str(in->arena, v, "defaultClosedBy", state->default_closed_by);
+	if (state->hosts)
+		json_set(in->arena, v, "hosts", json_dup(in->arena, state->hosts));
 	if (state->accepted)
 		json_set(in->arena, v, "accepted", json_dup(in->arena, state->accepted));
 	return json_canonical(in->arena, v);
@@ -142,6 +146,23 @@ const struct json *gateways_refusal(
 			json_get_str(member, "reason") && json_get_str(member, "message"))
 			return member;
 	return NULL;
+}
+
+const char *gateways_host_refusal(const struct inputs *in, const char *name)
+{
+	if (!in->conf.allowed_hosts || conf_host_is_allowed(&in->conf, in->ns, name, "", false))
+		return NULL;
+	return conf_host_refusal(in->arena, in->ns, name);
+}
+
+struct vec gateways_allowed_hosts(const struct inputs *in)
+{
+	struct vec allowed = { 0 };
+
+	vec_foreach (struct host *, host, &in->api.listed_hosts)
+		if (!gateways_host_refusal(in, host->name))
+			vec_add(in->arena, &allowed, host);
+	return allowed;
 }
 
 bool gateways_have_started(const struct inputs *in)

@@ -28,6 +28,7 @@ struct gateway_state {
 	bool weakens_limits; /* a pod has fewer counters than an APIPolicy needs */
 	const char *address; /* of its load balancer; "" without one, and NULL without a Service */
 	const char *certificate_host;  /* see workload/acme.h; may be NULL */
+	const struct json *hosts;      /* the names at which all of its pods serve members */
 	const struct json *unfit;      /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
 	const struct json *unserved;   /* by member, a ready pod that cannot load it */
 	const char *default_closed_by; /* see used_securities_default_closer */
@@ -55,6 +56,13 @@ const char *gateways_find_by_secret(const struct inputs *in, const char *secret)
  * otherwise NULL. */
 const struct json *gateways_refusal(
 	const struct inputs *in, const char *gateway, const char *revision);
+
+/* Returns why allowedHosts refuses a name in spec.hosts, or NULL. Without that key, a gateway may
+ * list any host, because only DNS leads callers to its load balancer. */
+const char *gateways_host_refusal(const struct inputs *in, const char *name);
+
+/* Returns the entries (struct host *) of a SharedGateway's own list that allowedHosts permits. */
+struct vec gateways_allowed_hosts(const struct inputs *in);
 
 /* Returns whether the API has a Deployment, or has offered a revision to a SharedGateway. */
 bool gateways_have_started(const struct inputs *in);

@@ -57,6 +57,13 @@ struct gateways {
 	bool has_own_pods;  /* the object has its own Deployment, or wants one */
 };
 
+/* A Secret that a SharedGateway's hosts name. */
+struct host_certificate {
+	const char *secret;
+	const char *host;	   /* the first that names it */
+	const struct json *object; /* NULL if it is missing */
+};
+
 /* A return to an earlier image. */
 struct rollback {
 	const struct json *entry;	  /* of status.history; NULL if there is no rollback */
@@ -107,6 +114,7 @@ struct inputs {
 	struct vec client_authorities;	  /* const char *: PEM, of Secret gateway-clients */
 	const char *damaged_authority;	  /* an entry of that Secret; NULL: none */
 	const char *tls_certificate;	  /* PEM, of spec.tlsSecretName */
+	struct vec host_certificates;	  /* struct host_certificate *, by Secret */
 	struct toolkit_document *scripts; /* hooks that documents may name */
 	size_t n_scripts;
 	struct json *sidecars; /* containers of TargetEndpoints that run in the gateway's pod */

@@ -78,18 +78,25 @@ static void check_signing_key(const struct world *w, struct inputs *in)
 			in->ns, err.msg);
 }
 
+bool certificates_secret_is_usable(struct arena *a, const struct json *secret, struct err *err)
+{
+	const char *certificate = data_entry(a, secret, "tls.crt", NULL);
+	const char *key = data_entry(a, secret, "tls.key", NULL);
+
+	if (!certificate || !key)
+		return err_set(err, ERR_INVALID, "expected the entries tls.crt and tls.key");
+	return pair_is_valid(certificate, key, err) && pair_chain_is_loadable(certificate, err);
+}
+
 static void listener_check(struct inputs *in, const char *name)
 {
 	const struct object *o = world_find(in->world, KIND_SECRET, in->ns, name);
-	struct err err = { .msg = "expected the entries tls.crt and tls.key" };
-	const char *key;
-	size_t n;
+	struct err err;
 
 	if (!o)
 		return;
 	in->conf.ingress.tls_secret = name;
-	in->tls_certificate = data_entry(in->arena, o->json, "tls.crt", &n);
-	key = data_entry(in->arena, o->json, "tls.key", &n);
+	in->tls_certificate = data_entry(in->arena, o->json, "tls.crt", NULL);
 	/* With ACME, the gateway must run before its first certificate can be issued. */
 	if (!o->json && in->api.acme_hosts.n > 0)
 		return;
@@ -98,8 +105,7 @@ static void listener_check(struct inputs *in, const char *name)
 			"Secret \"%s\" of spec.tlsSecretName not found; create it: kubectl create "
 			"secret tls %s -n %s --cert=FILE --key=FILE",
 			name, name, in->ns);
-	else if (!in->tls_certificate || !key || !pair_is_valid(in->tls_certificate, key, &err) ||
-		 !pair_chain_is_loadable(in->tls_certificate, &err))
+	else if (!certificates_secret_is_usable(in->arena, o->json, &err))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"%s\" of spec.tlsSecretName: %s", name, err.msg);
 	else if (in->no_credentials)

@@ -4,7 +4,10 @@
 #ifndef API_SVC_POD_BACKEND_CERTIFICATES_H
 #define API_SVC_POD_BACKEND_CERTIFICATES_H
 
+struct arena;
+struct err;
 struct inputs;
+struct json;
 struct needs;
 struct pod;
 
@@ -15,5 +18,8 @@ void certificates_read(struct inputs *in);
 void certificates_need(const struct inputs *in, struct needs *n);
 
 void certificates_fill(const struct inputs *in, struct pod *pod);
+
+/* Returns whether a gateway can present the certificate in a Secret's tls.crt and tls.key. */
+bool certificates_secret_is_usable(struct arena *a, const struct json *secret, struct err *err);
 
 #endif

@@ -40,6 +40,15 @@ void pod_mount_secret(struct pod *pod, const char *name, const char *secret, boo
 		arena_printf(a, "/etc/gateway/%s", name), NULL);
 }
 
+void pod_mount_projection(
+	struct pod *pod, const char *name, const struct json *sources, const char *folder)
+{
+	pod_mount(pod,
+		json_format(pod->arena, "{'name':%s,'projected':{'defaultMode':%d,'sources':%j}}",
+			name, 0440, sources),
+		folder, NULL);
+}
+
 struct json *pod_scratch_volume(struct pod *pod, const char *name)
 {
 	const char *others = json_get_str(pod->annotations, ANNOTATION_EVICTABLE);
@@ -122,6 +131,14 @@ const struct json *pod_member(const struct json *pod, const char *list, const ch
 	json_foreach (member, json_path(pod, "spec", list, NULL))
 		if (str_eq(json_get_str(member, "name"), name))
 			return member;
+	return NULL;
+}
+
+const char *pod_variable(const struct json *pod, const char *container, const char *name)
+{
+	json_foreach (e, json_get(pod_member(pod, "containers", container), "env"))
+		if (str_eq(json_get_str(e, "name"), name))
+			return json_get_str(e, "value");
 	return NULL;
 }
 

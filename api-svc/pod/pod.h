@@ -9,6 +9,7 @@ struct vec;
 #define POD_STAGE_VOLUME "stage"
 #define POD_MEMBERS_VOLUME "members"
 #define POD_CREDENTIALS_VOLUME "credentials"
+#define POD_HOSTS_VOLUME "host-certificates"
 
 /* Identifies the template of a SharedGateway's pods. */
 #define POD_VARIABLE_ROLLOUT "GATEWAY_ROLLOUT"
@@ -45,6 +46,10 @@ void pod_mount(struct pod *pod, struct json *volume, const char *path, const cha
 /* Mounts a Secret at /etc/gateway/<name>. */
 void pod_mount_secret(struct pod *pod, const char *name, const char *secret, bool optional);
 
+/* Mounts a projected volume with these sources. */
+void pod_mount_projection(
+	struct pod *pod, const char *name, const struct json *sources, const char *folder);
+
 /* Returns an emptyDir volume, and tells the cluster autoscaler that it does not prevent an
  * eviction. */
 struct json *pod_scratch_volume(struct pod *pod, const char *name);
@@ -66,6 +71,9 @@ bool pod_of_template(
 
 /* Returns the element of spec.<list> with that name, or NULL. */
 const struct json *pod_member(const struct json *pod, const char *list, const char *name);
+
+/* Returns the value of a container's variable, or NULL. */
+const char *pod_variable(const struct json *pod, const char *container, const char *name);
 
 /* Returns the name of the Secret with the pod's stage, or NULL if it mounts none. */
 const char *pod_stage_secret(const struct json *pod);

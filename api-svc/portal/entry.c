@@ -4,7 +4,7 @@
 #include "api-svc/portal/entry.h"
 
 #include "api-svc/expose/service_port.h"
-#include "api-svc/expose/serving_pods.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/scope_names.h"
 #include "api-svc/portal/operations.h"
@@ -13,6 +13,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/hidden.h"
 #include "lib/api/document/published.h"
+#include "lib/api/host_fields.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -157,6 +158,18 @@ static void set_listener(const struct entry *e, struct json *spec)
 	}
 }
 
+/* Returns whether the SharedGateway has a Secret for itself, or for the host in the API's URLs. */
+static bool gateway_has_certificate(const struct inputs *in)
+{
+	const char *gateway = in->api.shared_gateway;
+	const struct api spec = gateways_spec(in, gateway);
+	const char *name = in->api.hosts.n > 0 ? hosts_first_exact(&in->api.hosts)
+					       : gateways_state(in, gateway).certificate_host;
+	const struct host *host = host_list_find(&spec.listed_hosts, name);
+
+	return spec.tls_secret || (host && host->tls_secret);
+}
+
 static void set_operations(const struct entry *e, struct json *spec, bool includes_search_text)
 {
 	const struct world *w = e->in->world;
@@ -216,7 +229,7 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	if (!str_eq(e.scanned->mcp_path, MCP_DEFAULT_PATH))
 		json_set_str(e.a, spec, "mcpPath", e.scanned->mcp_path);
 	set_listener(&e, spec);
-	if (in->api.shared_gateway && serving_pods(in).has_tls_secret)
+	if (in->api.shared_gateway && gateway_has_certificate(in))
 		json_set_bool(e.a, spec, "sharedCertificate", true);
 	set_list(e.a, spec, "tags", tags_list(&e));
 	set_list(e.a, spec, "scopes", scopes_list(&e));

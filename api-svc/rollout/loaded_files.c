@@ -10,6 +10,7 @@
 #include "api-svc/pod/credentials.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/stage/reports.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -108,6 +109,27 @@ static const char *mount_find_stale(
 		arena_printf(c->in->arena, "%s%s", path, str_ends(path, "/") ? "" : "/"), source);
 }
 
+/* Returns the path of a host's stale certificate, or NULL. A pod reports even a broken one. */
+static const char *hosts_find_stale(const struct comparison *c, const struct json *pod)
+{
+	const struct json *volume = pod_member(pod, "volumes", POD_HOSTS_VOLUME);
+
+	json_foreach (source, json_path(volume, "projected", "sources", NULL)) {
+		const char *name = json_get_str(json_get(source, "secret"), "name");
+		const struct json *secret = source_get(c, KIND_SECRET, name);
+
+		if (!secret)
+			continue;
+		const char *path = arena_printf(c->in->arena, HOST_TLS_FOLDER "/%s/tls.crt", name);
+		const bool is_expected = json_path(secret, "data", "tls.crt", NULL) != NULL;
+
+		if ((is_expected || json_get(c->files, path)) &&
+			!file_is_current(c, path, secret, "tls.crt"))
+			return path;
+	}
+	return NULL;
+}
+
 /* Returns the path of a stale credentials file, or NULL. `versions` has the loaded version of each
  * <security>.json. A pod reports no versions while its workers have different ones. */
 static const char *credentials_find_stale(const struct comparison *c, const struct json *versions)
@@ -168,6 +190,8 @@ const char *loaded_files_find_stale(
 	if (!stale)
 		stale = deny_lists_find_stale(
 			&c, r->is_shared ? arena_printf(in->arena, "%s_", in->name) : "");
+	if (!stale && in->is_shared_gateway)
+		stale = hosts_find_stale(&c, r->pod);
 	json_foreach (mount, c.mounts)
 		if (!stale)
 			stale = mount_find_stale(&c, r->pod, mount);

@@ -5,6 +5,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/member_hosts.h"
 #include "api-svc/rollout/move.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/stage_secret.h"
@@ -86,6 +87,9 @@ struct check member_apply(struct plan *p, const struct inputs *in, const struct 
 		plan_requeue(p, 1);
 		return waiting_check(in);
 	}
+	staged = member_hosts_wait_check(in);
+	if (staged.type)
+		return staged;
 	staged = policy_update_overtake(p, in, secret, release);
 	if (!staged.type)
 		staged = stage_secret_apply(p, in, secret, release);
@@ -107,8 +111,9 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 
 	if (!gateways_secret(in, gateway) &&
 		!plan_apply_find(p, KIND_SECRET, names_member(a, in->name, gateway)))
-		return check_progressing(a, COND_PROGRAMMED, REASON_NOT_STARTED,
-			"the API has not joined SharedGateway \"%s\" yet", gateway);
+		return check_worse(inputs_are_valid(in) ? member_hosts_wait_check(in) : CHECK_NONE,
+			check_progressing(a, COND_PROGRAMMED, REASON_NOT_STARTED,
+				"the API has not joined SharedGateway \"%s\" yet", gateway));
 	if (object && !object->json)
 		return check_failed(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
 			PATIENCE_LATE, "SharedGateway \"%s\" does not exist", gateway);
@@ -130,15 +135,28 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 		securities_fit_check(in, UNFIT_ALL));
 }
 
-const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway)
+/* Returns the API's offer to a gateway as it will be after the plan, or NULL. */
+static const struct json *offer_get(
+	const struct plan *p, const struct inputs *in, const char *gateway)
 {
 	const struct plan_apply *planned =
 		plan_apply_find(p, KIND_SECRET, names_member(p->arena, in->name, gateway));
-	const struct json *secret = planned ? planned->body : gateways_secret(in, gateway);
 
-	if (!json_path(secret, "data", STAGE_ACCEPTED, NULL))
+	return planned ? planned->body : gateways_secret(in, gateway);
+}
+
+const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway)
+{
+	if (!json_path(offer_get(p, in, gateway), "data", STAGE_ACCEPTED, NULL))
 		return NULL;
 	return gateways_state(in, gateway).address;
+}
+
+const char *member_url_host(const struct plan *p, const struct inputs *in, const char *gateway)
+{
+	const char *own = member_hosts_choose_for_urls(in, gateway, offer_get(p, in, gateway));
+
+	return own ? own : gateways_state(in, gateway).certificate_host;
 }
 
 void member_report_unfit(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)

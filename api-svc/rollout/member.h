@@ -19,6 +19,9 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
  * Before that, the API's base path may lead to another member. */
 const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway);
 
+/* Returns the name that replaces that address in the API's URLs, or NULL. */
+const char *member_url_host(const struct plan *p, const struct inputs *in, const char *gateway);
+
 /* Reports the Securities that do not fit into one of the API's SharedGateways. */
 void member_report_unfit(struct plan *p, const struct inputs *in, bool rolled_out);
 

@@ -42,6 +42,8 @@ static void immutable_warn(struct inputs *in, enum kind kind, const char *name)
 void volumes_read(struct inputs *in)
 {
 	immutable_warn(in, KIND_SECRET, in->api.tls_secret);
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		immutable_warn(in, KIND_SECRET, c->secret);
 	immutable_warn(in, KIND_SECRET, CLIENT_TRUST_SECRET);
 	immutable_warn(in, KIND_SECRET, BACKEND_JWT_SECRET);
 	vec_foreach (const char *, name, &in->api.backend_secrets)
@@ -126,7 +128,7 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
 			hashes);
 		source_add(p, in, KIND_CONFIG_MAP, json_get_str(json_get(v, "configMap"), "name"),
 			hashes);
-		if (in->is_shared_gateway)
+		if (in->is_shared_gateway && !str_eq(json_get_str(v, "name"), POD_HOSTS_VOLUME))
 			continue; /* each member awaits its own files in the packs */
 		json_foreach (source, json_path(v, "projected", "sources", NULL))
 			source_add(p, in, KIND_SECRET,

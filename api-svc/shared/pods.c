@@ -15,6 +15,7 @@
 #include "api-svc/stage/stage.h"
 #include "compiler/bundle.h"
 #include "lib/api/gateway_pod.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -38,7 +39,8 @@ void shared_pods_read(struct inputs *in)
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%.100s configures a backend; set it in the API that calls this backend",
 				e->name);
-		if (str_eq(e->name, VARIABLE_MEMBERS) || str_eq(e->name, POD_VARIABLE_ROLLOUT))
+		if (str_eq(e->name, VARIABLE_MEMBERS) || str_eq(e->name, POD_VARIABLE_ROLLOUT) ||
+			str_eq(e->name, HOST_LIST_VARIABLE))
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%s is set by the operator; remove it", e->name);
 	}
@@ -55,15 +57,6 @@ static void listeners_fill(const struct inputs *in, struct pod *pod)
 	stage_fill_template(&(struct stage){ .text = stage_text(in->arena, &root) }, pod);
 }
 
-static void projection_mount(
-	struct pod *pod, const char *name, const struct json *sources, const char *folder)
-{
-	pod_mount(pod,
-		json_format(pod->arena, "{'name':%s,'projected':{'defaultMode':%d,'sources':%j}}",
-			name, 0440, sources),
-		folder, NULL);
-}
-
 static void packs_mount(const struct inputs *in, struct pod *pod)
 {
 	struct json *access = packs_sources(in, PACK_ACCESS);
@@ -74,8 +67,9 @@ static void packs_mount(const struct inputs *in, struct pod *pod)
 		json_format(in->arena,
 			"{'secret':{'name':%s,'optional':true,'items':[{'key':'tls.key','path':%s}]}}",
 			BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
-	projection_mount(pod, POD_CREDENTIALS_VOLUME, access, CREDENTIALS_FOLDER);
-	projection_mount(pod, POD_MEMBERS_VOLUME, packs_sources(in, PACK_RELEASE), MEMBERS_FOLDER);
+	pod_mount_projection(pod, POD_CREDENTIALS_VOLUME, access, CREDENTIALS_FOLDER);
+	pod_mount_projection(
+		pod, POD_MEMBERS_VOLUME, packs_sources(in, PACK_RELEASE), MEMBERS_FOLDER);
 	pod_add_variable(pod, VARIABLE_MEMBERS, MEMBERS_FOLDER);
 }
 
@@ -100,15 +94,10 @@ void shared_pods_apply(struct plan *p, const struct inputs *in, struct pod *pod)
 /* Returns the id of a Deployment's pod template as a line of text, or "". */
 static const char *template_line(const struct inputs *in, const struct json *deployment)
 {
-	const struct json *gateway = pod_member(json_path(deployment, "spec", "template", NULL),
-		"containers", names_gateway_container(in->arena, in->name));
+	const char *id = pod_variable(json_path(deployment, "spec", "template", NULL),
+		names_gateway_container(in->arena, in->name), POD_VARIABLE_ROLLOUT);
 
-	json_foreach (e, json_get(gateway, "env"))
-		if (str_eq(json_get_str(e, "name"), POD_VARIABLE_ROLLOUT) &&
-			json_get_str(e, "value"))
-			return arena_printf(
-				in->arena, "%.*s\n", POD_ROLLOUT_DIGITS, json_get_str(e, "value"));
-	return "";
+	return id ? arena_printf(in->arena, "%.*s\n", POD_ROLLOUT_DIGITS, id) : "";
 }
 
 void shared_pods_settle(const struct plan *p, const struct inputs *in, struct pack *pack)

@@ -247,13 +247,15 @@ static struct json *offer_status(struct arena *a, const struct offer *o)
 {
 	const char *revision = o->candidate.text ? o->candidate.revision : o->accepted.revision;
 	const struct vec *hosts = o->admitted ? &o->admitted->hosts : NULL;
+	const struct vec *names = o->admitted ? &o->admitted->paths.hosts : NULL;
 
 	return json_prune(json_format(a,
-		"{'name':%s,'revision':%s,'reason':%s,'message':%s,'basePaths':%j,'hosts':%j}",
+		"{'name':%s,'revision':%s,'reason':%s,'message':%s,'basePaths':%j,'hosts':%j,'hostNames':%j}",
 		o->member->name,
 		revision ? arena_printf(a, "%.*s", STAGE_REVISION_DIGITS, revision) : NULL,
 		o->reason, o->message, o->files ? base_paths_list(a, o) : NULL,
-		hosts && hosts->n > 0 ? json_of_texts(a, hosts) : NULL));
+		hosts && hosts->n > 0 ? json_of_texts(a, hosts) : NULL,
+		names && names->n > 0 ? json_of_texts(a, names) : NULL));
 }
 
 /* Space that a member gives up is free for the others in the next reconcile, which follows every

@@ -6,6 +6,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/rollout/policy_update.h"
+#include "api-svc/shared/hosts.h"
 #include "api-svc/shared/pod_reports.h"
 #include "api-svc/shared/used_securities.h"
 #include "api-svc/stage/reports.h"
@@ -60,7 +61,9 @@ void state_apply(struct plan *p, const struct inputs *in, const struct vec *memb
 		.has_failed = !is_available && !is_starting,
 		.weakens_limits = pods_weaken_limits(in),
 		.address = address,
-		.certificate_host = acme_or_certificate_host(in, address),
+		.certificate_host =
+			hosts_choose_for_urls(in, acme_or_certificate_host(in, address)),
+		.hosts = hosts_of_all_pods(p, in),
 		.unfit = unfit,
 		.unserved = pod_reports_list_unserved(p, in),
 		.default_closed_by = used_securities_default_closer(in, members),

@@ -2,6 +2,7 @@
 
 #include "api-svc/names.h"
 #include "api-svc/stage/stage.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -17,16 +18,6 @@ void footprint_write(struct arena *a, const struct footprint *f, struct json *fi
 						  json_of_texts(a, &f->hosts))));
 }
 
-static struct vec texts_read(struct arena *a, const struct json *list)
-{
-	struct vec texts = { 0 };
-
-	json_foreach (text, list)
-		if (json_is_str(text))
-			vec_add(a, &texts, arena_dup(a, json_str(text)));
-	return texts;
-}
-
 struct footprint footprint_read(struct arena *a, const struct stage *stage)
 {
 	const char *text = stage_file(a, stage, STAGE_NESTING);
@@ -34,17 +25,21 @@ struct footprint footprint_read(struct arena *a, const struct stage *stage)
 	const struct json *nesting = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
 	struct footprint f = { .paths =
 				       member_paths_read(a, stage_file(a, stage, STAGE_BASE_PATHS)),
-		.hosts = texts_read(a, json_get(nesting, "hosts")) };
+		.hosts = json_texts(a, json_get(nesting, "hosts")) };
 
-	f.paths.vacated = texts_read(a, json_get(nesting, "vacated"));
+	f.paths.vacated = json_texts(a, json_get(nesting, "vacated"));
 	return f;
 }
 
-bool footprint_contains(const struct footprint *outer, const struct footprint *inner)
+bool footprint_leads_to(const struct footprint *from, const struct footprint *to)
 {
-	vec_foreach (const char *, x, &outer->paths.base)
-		vec_foreach (const char *, y, &inner->paths.base)
-			if (base_path_contains(x, y))
+	/* At a common host, the outer member has vacated the inner one's path at all of its hosts.
+	 */
+	const bool is_nested = hosts_overlap(&from->paths.hosts, &to->paths.hosts);
+
+	vec_foreach (const char *, x, &from->paths.base)
+		vec_foreach (const char *, y, &to->paths.base)
+			if (is_nested ? base_path_contains(x, y) : base_paths_overlap(x, y))
 				return true;
 	return false;
 }

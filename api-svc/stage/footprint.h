@@ -2,7 +2,9 @@
  * hosts of its routes. The SharedGateway compares footprints, because it never reads a document.
  *
  * A route of an outer member also leads to the members below its base path. Each of these must
- * therefore have a route for the same host, or an internal API would become public. */
+ * therefore have a route for the same host, or an internal API would become public. A proxy may
+ * also pass on another Host, so the route leads to members with overlapping paths at other hosts.
+ */
 #ifndef API_SVC_STAGE_FOOTPRINT_H
 #define API_SVC_STAGE_FOOTPRINT_H
 
@@ -22,7 +24,7 @@ void footprint_write(struct arena *a, const struct footprint *f, struct json *fi
 /* Returns an empty footprint for a revision that has no files. */
 struct footprint footprint_read(struct arena *a, const struct stage *stage);
 
-/* Returns whether a base path of `inner` lies below one of `outer`. */
-bool footprint_contains(const struct footprint *outer, const struct footprint *inner);
+/* Returns whether a route for the base paths of `from` can also reach `to`. */
+bool footprint_leads_to(const struct footprint *from, const struct footprint *to);
 
 #endif

@@ -5,6 +5,7 @@
 #include "api-svc/expose/service_port.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/rollout/member.h"
 #include "api-svc/stage/own_settings.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/workload/acme.h"
@@ -103,13 +104,13 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
 	return urls;
 }
 
-/* Returns the name that replaces the load balancer's address in URLs, because the gateway's
- * certificate is not valid for that address. Returns NULL if there is none. */
+/* Returns the name that replaces the load balancer's address in URLs, because that address
+ * matches neither the gateway's certificate nor a member's hosts. Returns NULL if there is none. */
 static const char *certificate_host(const struct plan *p, const struct inputs *in)
 {
+	const char *gateway = json_get_str(p->status, STATUS_SHARED_GATEWAY);
 	const char *host =
-		in->gateways.routed
-			? gateways_state(in, in->gateways.routed).certificate_host
+		gateway ? member_url_host(p, in, gateway)
 			: acme_or_certificate_host(in, json_get_str(p->status, "endpoint"));
 
 	return host && condition_is_true(p, COND_EXPOSED) && !route_origin(in) ? host : NULL;
@@ -229,7 +230,9 @@ static bool address_has_changed(const struct plan *p)
 	const struct json *before = json_get(p->world->root, "status");
 
 	return plan_changed(p, COND_EXPOSED) ||
-	       !str_eq(json_get_str(p->status, "endpoint"), json_get_str(before, "endpoint"));
+	       !str_eq(json_get_str(p->status, "endpoint"), json_get_str(before, "endpoint")) ||
+	       !str_eq(json_get_str(p->status, "certificateHost"),
+		       json_get_str(before, "certificateHost"));
 }
 
 static bool revision_has_changed(const struct plan *p)

@@ -65,6 +65,11 @@ static const struct json *ingress_secret(const struct inputs *in)
 		       : NULL;
 }
 
+static const char *host_pem(const struct inputs *in, const struct host_certificate *c)
+{
+	return data_entry(in->arena, c->object, "tls.crt", NULL);
+}
+
 static struct expiry first_expiry(const struct inputs *in)
 {
 	const char *ingress_pem = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
@@ -86,6 +91,8 @@ static struct expiry first_expiry(const struct inputs *in)
 		keep_earlier(
 			in, &first, bundle_expiry(in, (struct span){ c->bytes, c->n }, c->name));
 	}
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		keep_earlier(in, &first, bundle_expiry(in, span_of(host_pem(in, c)), c->secret));
 	vec_foreach (const char *, pem, &in->client_authorities)
 		keep_earlier(in, &first, bundle_expiry(in, span_of(pem), CLIENT_TRUST_SECRET));
 	return first;
@@ -143,16 +150,25 @@ static struct check not_before_check(
 		start_s - in->world->now_s);
 }
 
+/* Checks a certificate that clients see. `pem` may be NULL. */
+static struct check listener_not_before_check(
+	const struct inputs *in, const char *pem, const char *secret)
+{
+	if (!pem)
+		return CHECK_NONE;
+	return not_before_check(in, certificate_start_s(in->arena, pem),
+		arena_printf(in->arena, "Secret \"%s\"", secret), "clients refuse the gateway");
+}
+
 static struct check all_not_before_check(const struct inputs *in)
 {
 	struct arena *a = in->arena;
 	struct check c = not_before_check(in, authorities_start_s(in),
 		"Secret \"" CLIENT_TRUST_SECRET "\"", "no client certificate is trusted");
 
-	if (in->tls_certificate)
-		c = check_worse(c, not_before_check(in, certificate_start_s(a, in->tls_certificate),
-					   arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
-					   "clients refuse the gateway"));
+	c = check_worse(c, listener_not_before_check(in, in->tls_certificate, in->api.tls_secret));
+	vec_foreach (const struct host_certificate *, host, &in->host_certificates)
+		c = check_worse(c, listener_not_before_check(in, host_pem(in, host), host->secret));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)

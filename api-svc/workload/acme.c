@@ -3,7 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/derived_name.h"
-#include "lib/api/host_fields.h"
+#include "lib/api/host.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/gzip.h"
@@ -50,12 +50,17 @@ static void host_validate(struct inputs *in, const char *host)
 		finding_add(&in->findings, FINDING_INVALID_FIELD, PATH,
 			"has \"%.100s\", expected a host name in lower case, such as shop.example",
 			host);
-	else if (!host_is_allowed(in, host))
-		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
-			PATH
-			": namespace \"%s\" may not serve all of %s; ask the operator's administrator "
-			"to add it without a path to allowedHosts in ConfigMap controller-config",
-			in->ns, host);
+	else if (!host_is_allowed(in, host) && in->api.listed_hosts.n == 0)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED, PATH ": %s",
+			conf_host_refusal(in->arena, in->ns, host));
+}
+
+static bool spec_names_certificate(const struct api *api)
+{
+	vec_foreach (const struct host *, host, &api->listed_hosts)
+		if (host->tls_secret)
+			return true;
+	return api->tls_secret != NULL;
 }
 
 void acme_validate(struct inputs *in)
@@ -75,9 +80,11 @@ void acme_validate(struct inputs *in)
 	}
 	vec_foreach (const char *, host, &api->acme_hosts)
 		host_validate(in, host);
-	if (!api->tls_secret)
+	if (!spec_names_certificate(api))
 		finding_add(&in->findings, FINDING_UNUSED, PATH,
-			"gives the gateway no certificate; set spec.tlsSecretName to the Secret of cert-manager's Certificate");
+			"gives the gateway no certificate; set %s to the Secret of cert-manager's Certificate",
+			api->listed_hosts.n > 0 ? "the hosts' tlsSecretName"
+						: "spec.tlsSecretName");
 	if (api->balancer_ranges.n > 0 && !vec_has_str(&api->balancer_ranges, "0.0.0.0/0"))
 		finding_add(&in->findings, FINDING_UNUSED, PATH,
 			"gets no challenges from outside spec.service.loadBalancerSourceRanges; use spec.sourceRanges instead, which does not block them");
@@ -96,6 +103,12 @@ struct check acme_check(const struct inputs *in)
 {
 	const char *name = in->api.tls_secret;
 
+	/* On a gateway with several hosts, a refused one must not hold back the others. */
+	vec_foreach (const char *, host, &in->api.acme_hosts)
+		if (in->api.listed_hosts.n > 0 && !host_is_allowed(in, host))
+			return check_failed(in->arena, COND_CERTIFICATES_VALID,
+				REASON_REF_NOT_PERMITTED, PATIENCE_NONE, PATH ": %s",
+				conf_host_refusal(in->arena, in->ns, host));
 	if (in->api.acme_hosts.n == 0 || !name || world_get(in->world, KIND_SECRET, in->ns, name))
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_CERT_PENDING, PATIENCE_LATE,

@@ -15,7 +15,8 @@ struct pod;
 void acme_validate(struct inputs *in);
 void acme_fill(const struct inputs *in, struct pod *pod);
 
-/* Fails the condition CertificatesValid while the Secret of spec.tlsSecretName is missing. */
+/* Fails the condition CertificatesValid while the Secret of spec.tlsSecretName is missing, or while
+ * allowedHosts refuses a name of a gateway that has spec.hosts. */
 struct check acme_check(const struct inputs *in);
 
 /* Applies the solvers' Services together with the gateway's. Deletes those of other hosts even

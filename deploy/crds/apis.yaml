@@ -1092,7 +1092,7 @@ spec:
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                 endpoint: {type: string, description: "The external address of the gateway, or <pending>."}
-                certificateHost: {type: string, description: "The first of service.acmeHosts, or else the DNS name in the gateway's certificate. It replaces the load balancer's address in URLs."}
+                certificateHost: {type: string, description: "A member's first exact host, the first of service.acmeHosts, or else the DNS name in the gateway's certificate. It replaces the load balancer's address in URLs."}
                 url: {type: string, description: "An address that serves the API. It is the first of urls, or the address inside the cluster while the API is not exposed."}
                 urls:
                   type: array

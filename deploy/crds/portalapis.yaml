@@ -63,7 +63,7 @@ spec:
                 authHeader: {type: string, description: The header that carries tokens and passwords. Defaults to Authorization.}
                 errors: {type: string, description: The format of the gateway's errors. Defaults to wso2.}
                 limitHeaders: {type: boolean, description: Whether responses include RateLimit headers.}
-                sharedCertificate: {type: boolean, description: Whether the API's SharedGateway has a tlsSecretName.}
+                sharedCertificate: {type: boolean, description: Whether the API's SharedGateway has a tlsSecretName for the API's address.}
                 mcpPath: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
                 policies:
                   type: array

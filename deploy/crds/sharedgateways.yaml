@@ -324,6 +324,10 @@ spec:
                         type: array
                         description: The hosts at which the API may have an Ingress or another route.
                         items: {type: string}
+                      hostNames:
+                        type: array
+                        description: The API's spec.hosts in its newest admitted revision. Absent if it is served at every host.
+                        items: {type: string}
                 packs:
                   type: object
                   description: The Secrets in which the pods get the members' documents, settings and credentials.

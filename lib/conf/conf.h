@@ -299,6 +299,9 @@ void conf_add_own_mounts(
 bool conf_host_is_allowed(
 	const struct conf *c, const char *ns, const char *host, const char *path, bool is_shared);
 
+/* Returns the message for a namespace that may not serve a host as a whole. */
+const char *conf_host_refusal(struct arena *a, const char *ns, const char *host);
+
 /* {"controller-config.operatorMode":"clusterIP",…}: the valid values of that object's keys that are
  * in force, set or kept. Keys that have their default are not part of it. */
 struct json *conf_valid(struct arena *a, const struct conf_input *in, enum conf_object o);

@@ -99,3 +99,11 @@ bool conf_host_is_allowed(
 				return false;
 	return is_shared;
 }
+
+const char *conf_host_refusal(struct arena *a, const char *ns, const char *host)
+{
+	return arena_printf(a,
+		"namespace \"%s\" may not serve all of %s; ask the operator's administrator "
+		"to add it without a path to allowedHosts in ConfigMap controller-config",
+		ns, host);
+}

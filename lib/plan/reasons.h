@@ -14,6 +14,7 @@
 #define COND_UNUSED_FIELDS "UnusedFields"	      /* True or absent */
 #define COND_CONFIGURATION_VALID "ConfigurationValid" /* False or absent */
 #define COND_DOCUMENT_WARNINGS "DocumentWarnings"     /* True or absent */
+#define COND_HOSTS_SERVED "HostsServed"		      /* False or absent */
 #define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
@@ -55,6 +56,7 @@
 #define REASON_REF_NOT_PERMITTED "RefNotPermitted"
 #define REASON_INVALID_API_POLICY "InvalidApiPolicy"
 #define REASON_SHARED_GATEWAY_NOT_FOUND "SharedGatewayNotFound"
+#define REASON_HOST_NOT_FOUND "HostNotFound"
 /* DocumentFetched */
 #define REASON_FETCHED "Fetched"
 #define REASON_PATH_PREFIX_DROPPED "PathPrefixDropped"

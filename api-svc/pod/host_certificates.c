@@ -1,0 +1,98 @@
+#include "api-svc/pod/host_certificates.h"
+
+#include <stdlib.h>
+
+#include "api-svc/inputs/gateways.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/backend_certificates.h"
+#include "api-svc/pod/pod.h"
+#include "lib/api/host.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+static bool secret_is_known(const struct inputs *in, const char *secret)
+{
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		if (str_eq(c->secret, secret))
+			return true;
+	return false;
+}
+
+static int certificates_compare(const void *left, const void *right)
+{
+	const struct host_certificate *x = *(const struct host_certificate *const *)left;
+	const struct host_certificate *y = *(const struct host_certificate *const *)right;
+
+	return strcmp(x->secret, y->secret);
+}
+
+void host_certificates_read(struct inputs *in)
+{
+	const struct vec hosts = gateways_allowed_hosts(in);
+	struct vec *all = &in->host_certificates;
+
+	vec_foreach (const struct host *, host, &hosts) {
+		if (!host->tls_secret || secret_is_known(in, host->tls_secret))
+			continue;
+		struct host_certificate *c = arena_alloc(in->arena, sizeof(*c));
+
+		*c = (struct host_certificate){ .secret = host->tls_secret,
+			.host = host->name,
+			.object = world_get(in->world, KIND_SECRET, in->ns, host->tls_secret) };
+		vec_add(in->arena, all, c);
+	}
+	/* Another order of the hosts must not change the pod template. */
+	if (all->n > 1)
+		qsort((void *)all->at, all->n, sizeof(*all->at), certificates_compare);
+}
+
+void host_certificates_need(const struct inputs *in, struct needs *n)
+{
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		need_input(n, KIND_SECRET, in->ns, c->secret);
+}
+
+void host_certificates_fill(const struct inputs *in, struct pod *pod)
+{
+	struct arena *a = in->arena;
+	struct json *sources = json_array(a);
+
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		json_add(sources,
+			json_format(a,
+				"{'secret':{'name':%s,'optional':true,'items':[{'key':'tls.crt','path':%s},{'key':'tls.key','path':%s}]}}",
+				c->secret, arena_printf(a, "%s/tls.crt", c->secret),
+				arena_printf(a, "%s/tls.key", c->secret)));
+	if (json_first(sources))
+		pod_mount_projection(pod, POD_HOSTS_VOLUME, sources, HOST_TLS_FOLDER);
+}
+
+static struct check secret_check(const struct inputs *in, const struct host_certificate *c)
+{
+	struct err err;
+
+	if (!c->object)
+		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_CERT_PENDING,
+			PATIENCE_LATE,
+			"Secret \"%s\" does not exist yet, so %s has the gateway's certificate; create the Secret, "
+			"or see kubectl describe certificates,challenges -n %s",
+			c->secret, c->host, in->ns);
+	if (!certificates_secret_is_usable(in->arena, c->object, &err))
+		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_INVALID_SECRET,
+			PATIENCE_NONE, "Secret \"%s\" of host %s cannot be used: %s", c->secret,
+			c->host, err.msg);
+	return CHECK_NONE;
+}
+
+struct check host_certificates_check(const struct inputs *in)
+{
+	struct check worst = CHECK_NONE;
+
+	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
+		worst = check_worse(worst, secret_check(in, c));
+	return worst;
+}
