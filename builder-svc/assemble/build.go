@@ -47,8 +47,9 @@ func execute(o order, flags []string) (v1.Hash, error) {
 	executor := exec.Command(executorPath, slices.Concat(flags, []string{"--digest-file=" + executorDigest})...)
 	executor.Dir = "/" // --cleanup deletes the working directory
 	if !needsBaseFiles(o) {
-		// kaniko.patch adds the first variable. Without the second, the executor would still download the layers.
-		executor.Env = append(os.Environ(), "KANIKO_SKIP_UNPACK=true", "FF_KANIKO_SHARED_BASE_CACHE=false")
+		// kaniko.patch adds the first variable. Without the others, the executor would still download and recompress the layers.
+		executor.Env = append(os.Environ(), "KANIKO_SKIP_UNPACK=true", "FF_KANIKO_SHARED_BASE_CACHE=false",
+			"FF_KANIKO_REPRODUCIBLE_SKIP_BASE_REWRITE=true", "FF_KANIKO_ALIGN_HISTORY=true")
 	}
 	var log strings.Builder
 	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, io.MultiWriter(os.Stderr, &log)

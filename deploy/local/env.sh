@@ -91,7 +91,7 @@ image_of() {
 	local tag
 	case $1 in
 	nats) tag=$(module_version github.com/nats-io/nats-server/v2 "$(shipped_module_of nats)") ;;
-	kaniko) tag=$(module_version github.com/osscontainertools/kaniko "$(shipped_module_of kaniko)")-5 ;; # raise the suffix with every change of that folder
+	kaniko) tag=$(module_version github.com/osscontainertools/kaniko "$(shipped_module_of kaniko)")-1 ;; # raise the suffix with every change of that folder
 	coredns) tag=$(module_version github.com/coredns/coredns) ;;
 	metrics-server) tag=$(module_version sigs.k8s.io/metrics-server) ;;
 	metallb-controller) tag=$(module_version go.universe.tf/metallb) ;;
