@@ -3,6 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/err.h"
@@ -17,25 +18,40 @@ static int no_password(char *buffer UNUSED, int n UNUSED, int writes UNUSED, voi
 	return -1;
 }
 
-bool pair_is_valid(const char *certificate, const char *key, struct err *err)
+void pair_free(struct pair *p)
 {
-	BIO *certificate_bio = BIO_new_mem_buf(certificate, -1);
-	BIO *key_bio = BIO_new_mem_buf(key, -1);
-	X509 *x = PEM_read_bio_X509(certificate_bio, NULL, no_password, NULL);
-	EVP_PKEY *k = PEM_read_bio_PrivateKey(key_bio, NULL, no_password, NULL);
+	X509_free(p->certificate);
+	sk_X509_pop_free(p->chain, X509_free);
+	EVP_PKEY_free(p->key);
+	*p = (struct pair){ 0 };
+}
+
+/* Reads the key of a pair whose certificate has been read, and compares the two. */
+static bool key_read(const char *key, struct pair *p, struct err *err)
+{
+	BIO *in = BIO_new_mem_buf(key, -1);
 	bool ok = true;
 
-	if (!x)
+	p->key = PEM_read_bio_PrivateKey(in, NULL, no_password, NULL);
+	if (!p->certificate)
 		ok = err_set(err, ERR_INVALID, "tls.crt is not a PEM certificate");
-	else if (!k)
+	else if (!p->key)
 		ok = err_set(err, ERR_INVALID, "tls.key is not an unencrypted PEM private key");
-	else if (X509_check_private_key(x, k) != 1)
+	else if (X509_check_private_key(p->certificate, p->key) != 1)
 		ok = err_set(err, ERR_INVALID, "tls.key does not match the certificate in tls.crt");
 	ERR_clear_error();
-	EVP_PKEY_free(k);
-	X509_free(x);
-	BIO_free(key_bio);
-	BIO_free(certificate_bio);
+	BIO_free(in);
+	return ok;
+}
+
+bool pair_is_valid(const char *certificate, const char *key, struct err *err)
+{
+	BIO *in = BIO_new_mem_buf(certificate, -1);
+	struct pair p = { .certificate = PEM_read_bio_X509(in, NULL, no_password, NULL) };
+	const bool ok = key_read(key, &p, err);
+
+	pair_free(&p);
+	BIO_free(in);
 	return ok;
 }
 
@@ -52,18 +68,21 @@ static bool certificate_is_strong(X509 *x)
 			       bits >= SECURITY_BITS));
 }
 
-bool pair_chain_is_loadable(const char *certificates, struct err *err)
+/* Reads all certificates into the pair's chain. */
+static bool chain_read(const char *certificates, struct pair *p, struct err *err)
 {
 	BIO *in = BIO_new_mem_buf(certificates, -1);
 	bool ok = true;
 	int n = 1;
 
+	p->chain = sk_X509_new_null();
 	for (X509 *x; ok && (x = PEM_read_bio_X509(in, NULL, no_password, NULL)); n++) {
 		ok = certificate_is_strong(x) ||
 		     err_set(err, ERR_INVALID,
 			     "certificate %d of tls.crt is too weak, expected at least RSA with 2048 bits or P-256, and SHA-256",
 			     n);
-		X509_free(x);
+		if (sk_X509_push(p->chain, x) <= 0)
+			abort(); /* out of memory */
 	}
 	if (ok && ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
 		ok = err_set(err, ERR_INVALID,
@@ -71,4 +90,25 @@ bool pair_chain_is_loadable(const char *certificates, struct err *err)
 	ERR_clear_error();
 	BIO_free(in);
 	return ok;
+}
+
+bool pair_chain_is_loadable(const char *certificates, struct err *err)
+{
+	struct pair p = { 0 };
+	const bool ok = chain_read(certificates, &p, err);
+
+	pair_free(&p);
+	return ok;
+}
+
+bool pair_load(const char *certificates, const char *key, struct pair *ret, struct err *err)
+{
+	*ret = (struct pair){ 0 };
+	if (chain_read(certificates, ret, err)) {
+		ret->certificate = sk_X509_shift(ret->chain);
+		if (key_read(key, ret, err))
+			return true;
+	}
+	pair_free(ret);
+	return false;
 }
