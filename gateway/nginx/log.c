@@ -317,6 +317,7 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	add_number(&l, ",\"ms\":", duration_ms(r));
 	add_text(&l, ",\"client\":",
 		ctx && ctx->client.n > 0 ? ctx->client : span_of_ngx(&r->connection->addr_text));
+	add_text(&l, ",\"host\":", span_of_ngx(&r->headers_in.server));
 	add_upstream(&l, r);
 	if (ctx && ctx->target && r->upstream_states)
 		add_backend(&l, ctx);
