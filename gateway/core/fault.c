@@ -1,6 +1,7 @@
 #include "gateway/core/fault.h"
 
 #include "gateway/core/http/header.h"
+#include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -97,6 +98,19 @@ void fault_text(int status, const char *body, struct verdict *ret)
 	ret->status = status;
 	ret->content_type = "text/plain";
 	ret->body = span_of(body);
+}
+
+void fault_redirect(
+	struct arena *a, const struct origin *to, struct span target, struct verdict *ret)
+{
+	struct answer_header *location = arena_alloc(a, sizeof(*location));
+
+	location->name = "Location";
+	location->value =
+		arena_printf(a, "%s%.*s", origin_text(a, to).at, (int)target.n, target.at);
+	fault_text(308, "", ret);
+	ret->headers = location;
+	ret->n_headers = 1;
 }
 
 void fault_describe(

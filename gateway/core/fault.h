@@ -7,6 +7,7 @@
 #include "gateway/core/verdict.h"
 
 struct arena;
+struct origin;
 
 enum {
 	FAULTS_MAX = 64,
@@ -30,6 +31,8 @@ void fault_set(struct arena *a, enum refusal_id refusal, struct verdict *ret);
 void fault_describe(
 	struct arena *a, enum refusal_id refusal, const char *description, struct verdict *ret);
 void fault_text(int status, const char *body, struct verdict *ret);
+void fault_redirect(
+	struct arena *a, const struct origin *to, struct span target, struct verdict *ret);
 
 /* Turns a refusal in plain text into JSON for a client that asks for it. */
 void fault_negotiate(struct arena *a, struct span accept, struct verdict *v);

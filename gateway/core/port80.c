@@ -106,20 +106,6 @@ static bool challenge_handle(const struct port80 *listener, struct arena *a,
 
 /* ---- redirects ---- */
 
-static void redirect(
-	struct arena *a, const struct origin *to, struct span target, struct verdict *ret)
-{
-	struct answer_header *location = arena_alloc(a, sizeof(*location));
-
-	location->name = "Location";
-	location->value =
-		arena_printf(a, "%s%.*s", origin_text(a, to).at, (int)target.n, target.at);
-	fault_text(308, "", ret);
-	ret->headers = location;
-	ret->n_headers = 1;
-	ret->reason = "redirected to HTTPS";
-}
-
 void port80_decide(const struct port80 *listener, struct arena *a, const struct core_request *r,
 	struct verdict *ret)
 {
@@ -137,7 +123,9 @@ void port80_decide(const struct port80 *listener, struct arena *a, const struct 
 			"Only GET and HEAD are redirected. Send this request with HTTPS", ret);
 		ret->allow = span_of("GET, HEAD");
 	} else if (!challenge_handle(listener, a, r, &called, ret)) {
-		redirect(a, &(struct origin){ span_of("https"), called.host, listener->https_port },
+		fault_redirect(a,
+			&(struct origin){ span_of("https"), called.host, listener->https_port },
 			r->target, ret);
+		ret->reason = "redirected to HTTPS";
 	}
 }

@@ -6,6 +6,7 @@
  *   where there is no contract: at the start, and after each change if it has a file revision
  * - GATEWAY_MEMBERS_DIR: the stages and bundles of a shared gateway's members. GATEWAY_STAGE_DIR
  *   then has only the settings of the listeners
+ * - GATEWAY_HOST_NAMES, GATEWAY_HOST_TLS_DIR: a shared gateway's hosts, which the module reads
  * - GATEWAY_ROLLOUT: the id of a shared pod's template
  * - GATEWAY_REVISION: header X-Apim-Revision of /health; with GATEWAY_REVISION_HEADER=1 of all
  *   responses

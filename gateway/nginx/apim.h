@@ -12,6 +12,7 @@
 #include "gateway/shared/text.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/vec.h"
 
 extern ngx_module_t ngx_http_apim_module;
 
@@ -68,6 +69,7 @@ enum feature {
 	FEATURE_COUNTERS,
 	FEATURE_CORE,
 	FEATURE_CLIENT,
+	FEATURE_CERTIFICATES,
 	FEATURE_BUDGET,
 	FEATURE_CREDENTIALS,
 	FEATURE_INTROSPECTION,
@@ -141,9 +143,12 @@ struct apim {
 	size_t retired_bytes; /* 0: it has not been replaced */
 
 	/* of the root */
-	const char **environment; /* the master's: nginx removes it from workers */
-	ngx_shm_zone_t *progress; /* see revision/progress.h */
-	ngx_atomic_t *served;	  /* by worker and slot: a hash of what is served */
+	const char **environment;     /* the master's: nginx removes it from workers */
+	ngx_shm_zone_t *progress;     /* see revision/progress.h */
+	ngx_atomic_t *served;	      /* by worker and slot: a hash of what is served */
+	const char *ns;		      /* of a shared gateway and its members */
+	struct vec hosts;	      /* its list (struct host *) */
+	const char *certificates_dir; /* of those hosts */
 
 	/* directives */
 	ngx_str_t contract_file;

@@ -68,7 +68,7 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 		return NULL;
 	ctx->request = r;
 	ctx->arena = arena_take();
-	ctx->apim = member_routes_select(r, ctx->arena, &ctx->lacks_revision);
+	member_routes_select(ctx);
 	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	cleanup->handler = ctx_release;
 	cleanup->data = ctx;

@@ -2,6 +2,7 @@
 #ifndef GATEWAY_NGINX_CONTEXT_H
 #define GATEWAY_NGINX_CONTEXT_H
 
+#include "gateway/core/http/hosts.h"
 #include "gateway/core/limit/cost.h"
 #include "gateway/nginx/apim.h"
 
@@ -12,6 +13,10 @@ struct ctx {
 	struct arena *arena;
 	void *features[FEATURES]; /* each feature's private state; see ctx_state */
 
+	/* Of a shared gateway. If no member serves the request, `apim` is the default member's. */
+	struct host_selection selection;
+	bool has_problem_errors; /* no member serves it, and the gateway has hosts */
+
 	/* The request, as request.c finds it. */
 	struct span id;		 /* X-Request-ID */
 	struct span client;	 /* the client's IP address */
@@ -19,7 +24,6 @@ struct ctx {
 	size_t head_bytes;	 /* the memory that the request line and headers take */
 	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
 	bool lacks_https;	 /* as in struct core_request */
-	bool lacks_revision;	 /* its member serves none, so `apim` is the default member's */
 	bool is_websocket;
 	bool is_grpc;
 	bool has_gzip_etag; /* in If-Match or If-None-Match; see compression.c */

@@ -10,6 +10,7 @@
 #include "gateway/nginx/auth/revocation_poll.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/validation.h"
+#include "gateway/nginx/client/certificates.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/credential_files.h"
@@ -75,6 +76,7 @@ static const struct {
 		replicas_are_known },
 	[FEATURE_COUNTERS] = { .configure = counters_configure, .is_ready = counters_are_loaded },
 	[FEATURE_CLIENT] = { .start = client_start },
+	[FEATURE_CERTIFICATES] = { .configure = certificates_configure, .stop = certificates_stop },
 	[FEATURE_JWKS] = { .configure = jwks_configure, .is_ready = jwks_are_tried },
 	[FEATURE_REVOCATION_POLL] = { revocation_poll_configure, revocation_poll_start,
 		revocation_poll_stop, NULL },

@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/origin.h"
 #include "gateway/core/port80.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/auth/authorization.h"
@@ -133,6 +134,31 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 	return NGX_DECLINED;
 }
 
+/* Makes the verdict of a request that a shared gateway answers itself. Returns false if it is left
+ * to the default member, which also redirects to HTTPS first. */
+static bool unserved_decide(struct ctx *ctx)
+{
+	const struct host_selection *s = &ctx->selection;
+
+	if (s->member) {
+		fault_set(ctx->arena, REFUSAL_UNAVAILABLE, &ctx->verdict);
+	} else if (s->is_malformed) {
+		fault_describe(ctx->arena, REFUSAL_MALFORMED_REQUEST,
+			"The Host header is malformed, or the target names another host",
+			&ctx->verdict);
+		ctx->verdict.reason = "malformed host";
+	} else if (s->redirect_to && !ctx->lacks_https) {
+		const struct origin to = { span_of(ctx->is_https ? "https" : "http"),
+			span_of(s->redirect_to), s->port };
+
+		fault_redirect(ctx->arena, &to, request_target(ctx->request), &ctx->verdict);
+		ctx->verdict.reason = "redirected to another host";
+	} else {
+		return false;
+	}
+	return true;
+}
+
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const bool fits = headers_fit(r, m, &ctx->head_bytes);
@@ -154,8 +180,8 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	ctx->is_grpc = grpc_is_call(r);
 	trace_begin(r, m, ctx);
-	if (ctx->lacks_revision)
-		return request_fail(ctx, REFUSAL_UNAVAILABLE);
+	if (!m->member->name && unserved_decide(ctx))
+		return verdict_follow(ctx);
 	return fits ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 

@@ -58,9 +58,11 @@ void response_set_type(ngx_http_request_t *r, struct span type)
 bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 {
 	const struct contract_api *api = ctx_response_api(ctx);
+	const bool is_problem =
+		api ? api->errors == ERRORS_PROBLEM || api->error_body : ctx->has_problem_errors;
 
-	if (api && (api->errors == ERRORS_PROBLEM || api->error_body) && !ctx->is_grpc)
-		problem_convert(ctx->arena, api->error_template, ctx->id, v);
+	if (is_problem && !ctx->is_grpc)
+		problem_convert(ctx->arena, api ? api->error_template : NULL, ctx->id, v);
 	else if (r->headers_in.headers.part.elts) /* the list exists only after the request line */
 		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
 	ctx->refusal = v->refusal;

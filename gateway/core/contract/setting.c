@@ -7,6 +7,7 @@
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/origin.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/integer.h"
@@ -99,6 +100,14 @@ static bool solvers_are_valid(const struct setting_variable *s UNUSED, const cha
 	return true;
 }
 
+static bool hosts_are_valid(const struct setting_variable *s UNUSED, const char *text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct vec ignored;
+
+	return host_list_read(a, text, &ignored);
+}
+
 /* clang-format off */
 #define NUMBER(name, default_, min_, max_, meaning_) \
 	{ (name), number_is_valid, "a number from " #min_ " to " #max_, (meaning_), \
@@ -150,6 +159,9 @@ const struct setting_variable setting_variables[] = {
 	OTHER("GATEWAY_ACME_SOLVERS", NULL, solvers_are_valid,
 		"a list such as shop.example=solver:8089,www.shop.example=solver:8089",
 		"The server that gets each host's HTTP-01 challenges."),
+	OTHER(HOST_LIST_VARIABLE, NULL, hosts_are_valid,
+		"a list such as www.shop.example=www-tls,shop.example=www-tls>www.shop.example",
+		"The hosts of a shared gateway, with their Secrets and redirects."),
 	FLAG("GATEWAY_REVISION_HEADER", "Set it to 1 to add X-Apim-Revision to every response."),
 	FLAG("GATEWAY_REQUIRE_HTTPS",
 		"Set it to 1 to redirect or refuse the calls that a trusted proxy reports as plain "
@@ -173,6 +185,8 @@ const struct setting_variable setting_variables[] = {
 		"The directory in which the gateway writes its runtime files."),
 	PATH("GATEWAY_TLS_DIR", "/etc/gateway/tls",
 		"The directory that contains the gateway's tls.crt and tls.key."),
+	PATH("GATEWAY_HOST_TLS_DIR", HOST_TLS_FOLDER,
+		"The directory that has a subdirectory for each Secret of a shared gateway's hosts."),
 	PATH("GATEWAY_TRUST_DIR", "/etc/gateway/trust",
 		"The directory of CA certificates for verifying backends and issuers."),
 	PATH("GATEWAY_CREDENTIALS_DIR", "/etc/gateway/credentials",

@@ -236,20 +236,15 @@ void member_table_add_path(struct arena *a, struct member_table *t, struct span 
 }
 
 /* The rest of the path is not examined, so that its faults get the member's format of errors. */
-void *member_table_find(struct arena *a, const struct member_table *t, struct span target)
+struct member_claim member_table_find(
+	struct arena *a, const struct member_table *t, struct span path)
 {
-	void *member = t->member;
-	struct span path;
+	struct member_claim claim = { t->member, 0 };
 
-	if (target.n == 0 || target.at[0] != '/')
-		return NULL;
-	path = span_before(target, '?');
-	if (span_is(path, "/health") || span_is(path, "/health/"))
-		return NULL;
-	while (t && t->children.n > 0 && path.n > 0) {
+	for (size_t n = 1; t && t->children.n > 0 && path.n > 0; n++) {
 		t = map_get(&t->children, segment_cut_decoded(a, &path));
 		if (t && t->member)
-			member = t->member;
+			claim = (struct member_claim){ t->member, n };
 	}
-	return member;
+	return claim;
 }

@@ -1,5 +1,5 @@
-/* Selects the member of a shared gateway that gets a request, and decides which members can stand
- * beside each other.
+/* Selects the member of a shared gateway that gets a path, and decides which members can stand
+ * beside each other at a host. hosts.h selects the members of a host.
  *
  * A member claims its base paths and the paths of its MCP metadata, and the longest claim wins. A
  * base path may lie below another member's only where that member has vacated it with a hidden
@@ -58,8 +58,13 @@ void member_table_add(
 /* Adds a path of a member that has no contract. A contract's claim to that path has precedence. */
 void member_table_add_path(struct arena *a, struct member_table *t, struct span path, void *member);
 
-/* Returns the member that claims a request target, which is given as it was sent. Returns NULL if
- * there is none, and for "/health" and "/health/", which belong to the pod. */
-void *member_table_find(struct arena *a, const struct member_table *t, struct span target);
+struct member_claim {
+	void *member; /* NULL if nobody claims the path */
+	size_t n_segments;
+};
+
+/* Returns the longest claim to a path, which is given as it was sent, and begins with a slash. */
+struct member_claim member_table_find(
+	struct arena *a, const struct member_table *t, struct span path);
 
 #endif

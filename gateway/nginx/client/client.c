@@ -3,6 +3,7 @@
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/client/certificates.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
@@ -171,13 +172,11 @@ static bool hello_offers_tls_13(SSL *ssl)
 	return false;
 }
 
-static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
+static void tickets_enable(const struct apim *m, SSL *ssl)
 {
 	static unsigned char keys[3][SHA256_BYTES]; /* OpenSSL takes 80 bytes */
 	static time_t hour;
-	const struct apim *m = apim;
 
-	(void)alert;
 	for (int i = 0; hour != ngx_time() / 3600 && i < 3; i++) {
 		char label[400];
 
@@ -191,12 +190,21 @@ static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
 		SSL_CTX_set_tlsext_ticket_keys(SSL_get_SSL_CTX(ssl), keys, 80) == 1 &&
 		SSL_set_session_id_context(ssl, (const unsigned char *)"apim", 4) == 1)
 		SSL_clear_options(ssl, SSL_OP_NO_TICKET);
-	return SSL_CLIENT_HELLO_SUCCESS;
 }
 
-static void tickets_enable(SSL_CTX *tls, void *apim)
+/* A host's certificate comes last, because it has its own session context. */
+static int client_on_hello(SSL *ssl, int *alert, void *apim)
 {
-	SSL_CTX_set_client_hello_cb(tls, tickets_on_hello, apim);
+	tickets_enable(apim, ssl);
+	if (certificates_select(apim, ssl))
+		return SSL_CLIENT_HELLO_SUCCESS;
+	*alert = SSL_AD_INTERNAL_ERROR;
+	return SSL_CLIENT_HELLO_ERROR;
+}
+
+static void hello_intercept(SSL_CTX *tls, void *apim)
+{
+	SSL_CTX_set_client_hello_cb(tls, client_on_hello, apim);
 	compat_ticket_rotation_stop(tls);
 	(void)SSL_CTX_set_timeout(tls, 3600);
 }
@@ -204,8 +212,9 @@ static void tickets_enable(SSL_CTX *tls, void *apim)
 bool client_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	compat_listeners_intercept(cycle, client_on_connection);
-	/* A ticket would outlive the trust in a client's certificate. */
+	/* A ticket would outlive the trust in a client's certificate. A gateway with hosts asks for
+	 * none. */
 	if (!m->contract->asks_for_certificates)
-		compat_tls_contexts_visit(cycle, tickets_enable, m);
+		compat_tls_contexts_visit(cycle, hello_intercept, m);
 	return true;
 }

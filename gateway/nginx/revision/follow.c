@@ -8,6 +8,7 @@
 #include <malloc.h>
 
 #include "gateway/nginx/auth/revocation_files.h"
+#include "gateway/nginx/client/certificates.h"
 #include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/revision/members.h"
 #include "gateway/nginx/revision/progress.h"
@@ -103,7 +104,7 @@ static void members_resume(struct apim *root)
 
 static void changes_publish(const struct apim *root)
 {
-	member_routes_clear();
+	member_routes_begin(root);
 	for (const struct trials *t = follower.members; t; t = t->next) {
 		member_routes_add(t->member, t->offer.base_paths);
 		if (t->member->has_changes)
@@ -145,6 +146,7 @@ static void follow_run(struct apim *root, bool is_notified)
 		return;
 	credential_files_poll(root, is_notified);
 	revocation_files_poll(root);
+	certificates_poll(root);
 	has_changes = offer_poll();
 	if (has_changes && !progress_has_started(root))
 		members_resume(root);
@@ -191,7 +193,7 @@ static void watch_start(const struct apim *root)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *const folders[] = { dirname(arena_dup(a, follower.path)),
 		dirname(arena_dup(a, apim_text(root, &root->revoked_file, follower.path))),
-		apim_text(root, &root->credentials_dir, "") };
+		apim_text(root, &root->credentials_dir, ""), root->certificates_dir };
 	const int fd = folders_watch(folders, ARRAY_LEN(folders));
 
 	if (fd < 0)

@@ -1,11 +1,12 @@
 #include "gateway/nginx/revision/members.h"
 
-#include "gateway/core/http/members.h"
+#include "gateway/core/http/hosts.h"
+#include "gateway/nginx/context.h"
 
-/* The paths of named members. Only the event loop uses them. */
+/* The hosts and paths of named members. Only the event loop uses them. */
 static struct {
-	struct arena *arena; /* NULL if there are no such members */
-	struct member_table *table;
+	struct arena *arena; /* NULL in a dedicated pod */
+	struct host_table *table;
 } routes;
 
 struct apim_member *apim_member_new(const char *name)
@@ -34,23 +35,20 @@ void member_routes_clear(void)
 	routes.arena = NULL;
 }
 
+void member_routes_begin(const struct apim *root)
+{
+	member_routes_clear();
+	if (!apim_is_shared(root))
+		return;
+	routes.arena = arena_new();
+	routes.table = host_table_new(routes.arena, &root->hosts, root->ns);
+}
+
 void member_routes_add(struct apim_member *member, const char *base_paths)
 {
-	struct span lines = span_of(base_paths);
-
-	if (!member->name)
-		return;
-	if (!routes.arena) {
-		routes.arena = arena_new();
-		routes.table = member_table_new(routes.arena);
-	}
-	if (member->current) {
-		member_table_add(routes.arena, routes.table, member->current->contract, member);
-		return;
-	}
-	for (struct span path; span_next(&lines, '\n', &path);)
-		if (path.n > 0 && path.at[0] == '/')
-			member_table_add_path(routes.arena, routes.table, path, member);
+	if (member->name && routes.arena)
+		host_table_add(routes.table, member->name,
+			member->current ? member->current->contract : NULL, base_paths, member);
 }
 
 /* A request that nginx refuses before its phases has no location yet, and counts as an API's. */
@@ -61,16 +59,23 @@ static bool request_is_for_api(const ngx_http_request_t *r)
 	return !location->port80 && (location->gateway || r->phase_handler == 0);
 }
 
-struct apim *member_routes_select(
-	const ngx_http_request_t *r, struct arena *a, bool *ret_is_unavailable)
+void member_routes_select(struct ctx *ctx)
 {
-	if (routes.arena && request_is_for_api(r)) {
-		const struct span target = span_of_ngx(&r->unparsed_uri);
-		const struct apim_member *member = member_table_find(a, routes.table, target);
+	const ngx_http_request_t *r = ctx->request;
+	const struct apim *root = apim_root_of(r);
 
-		if (member && member->current)
-			return member->current;
-		*ret_is_unavailable = member != NULL;
-	}
-	return apim_root_of(r)->member->current;
+	ctx->apim = root->member->current;
+	if (!routes.arena || !request_is_for_api(r))
+		return;
+	const struct host_request request = { .host = request_host(r),
+		.target_host = r->host_end ? span_of_ngx(&r->headers_in.server) : span_of(""),
+		.target = span_of_ngx(&r->unparsed_uri) };
+
+	ctx->selection = host_table_select(ctx->arena, routes.table, &request);
+	const struct apim_member *member = ctx->selection.member;
+
+	if (member && member->current)
+		ctx->apim = member->current;
+	else
+		ctx->has_problem_errors = root->hosts.n > 0;
 }

@@ -2,6 +2,7 @@
 
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/auth/revocation_files.h"
+#include "gateway/nginx/client/certificates.h"
 #include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/revision/progress.h"
 #include "gateway/nginx/revision/room.h"
@@ -29,6 +30,8 @@ static struct json *served_json(struct arena *a, const struct apim *root, const 
 		json_set_str(a, report, "revision", revision_name(a, m));
 		credential_files_describe(a, m, json_sub(a, report, "credentials"), files);
 	}
+	if (!m || !m->member->name)
+		certificates_describe(a, root, files);
 	revocation_files_describe(a, root, files);
 	json_set(a, report, "files", files);
 	return report;

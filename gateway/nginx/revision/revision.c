@@ -18,6 +18,7 @@
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/revision/members.h"
 #include "gateway/nginx/revision/room.h"
+#include "lib/api/host.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -117,6 +118,16 @@ static void memory_trim(void)
 	(void)malloc_trim(0);
 }
 
+/* A dedicated pod ignores hosts. */
+static bool hosts_load(struct apim *root, struct err *err)
+{
+	const char *list = environment_get(root->environment, HOST_LIST_VARIABLE);
+
+	root->ns = span_of(environment_get(root->environment, "API_NAMESPACE")).at;
+	return !list || !apim_is_shared(root) || host_list_read(root->arena, list, &root->hosts) ||
+	       setting_check(HOST_LIST_VARIABLE, list, err);
+}
+
 bool revision_root_load(struct apim *root, struct err *err)
 {
 	const struct offered first = { .contract = apim_text(root, &root->contract_file, "") };
@@ -125,7 +136,7 @@ bool revision_root_load(struct apim *root, struct err *err)
 	root->member = apim_member_new(NULL);
 	arena_defer(root->arena, apim_member_release, root->member);
 	root->environment = environment_copy(root->arena);
-	if (!contract_read(root, &first, err))
+	if (!contract_read(root, &first, err) || !hosts_load(root, err))
 		return false;
 	memory_trim();
 	return true;

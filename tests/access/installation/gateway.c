@@ -217,7 +217,7 @@ static const struct gateway *gateway_select(
 
 		member_table_add(a, table, member->contract, member);
 	}
-	found = member_table_find(a, table, span_of(path));
+	found = member_table_find(a, table, span_before(span_of(path), '?')).member;
 	if (!found)
 		installation_fail(path, "no member has this path");
 	return found;

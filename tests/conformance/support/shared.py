@@ -45,17 +45,19 @@ class Volume:
         data = self.folder / f"..{self.n_updates}"
         data.mkdir()
         for name, content in self.files.items():
+            (data / name).parent.mkdir(exist_ok=True)
             if isinstance(content, Path):
                 (data / name).symlink_to(content)
             else:
                 (data / name).write_bytes(content.encode() if isinstance(content, str) else content)
         (self.folder / "..data_tmp").symlink_to(data.name)
         (self.folder / "..data_tmp").rename(self.folder / "..data")
-        for name in self.files.keys() - self.linked:
+        linked = {name.partition("/")[0] for name in self.files}
+        for name in linked - self.linked:
             (self.folder / name).symlink_to(f"..data/{name}")
-        for name in self.linked - self.files.keys():
+        for name in self.linked - linked:
             (self.folder / name).unlink()
-        self.linked = set(self.files)
+        self.linked = linked
         shutil.rmtree(self.folder / f"..{self.n_updates - 1}", ignore_errors=True)
 
 

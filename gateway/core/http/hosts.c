@@ -1,0 +1,156 @@
+#include "gateway/core/http/hosts.h"
+
+#include "gateway/core/http/members.h"
+#include "gateway/core/http/origin.h"
+#include "lib/api/host.h"
+#include "lib/base/arena.h"
+#include "lib/base/map.h"
+
+/* What a gateway serves at one host, besides the members without hosts. */
+struct site {
+	struct member_table *members;
+	const char *redirect_to;
+};
+
+struct host_table {
+	struct arena *arena;
+	const char *ns;
+	struct member_table *everywhere; /* the members without hosts */
+	/* Each of these maps has struct site *. */
+	struct map listed;   /* by host_key */
+	struct map services; /* by the member's name */
+	struct map dropped;  /* by host_key; their sites are empty */
+};
+
+static struct site *site_add(struct arena *a, struct map *sites, struct span key)
+{
+	struct site *site = arena_alloc(a, sizeof(*site));
+
+	site->members = member_table_new(a);
+	map_set(a, sites, key, site);
+	return site;
+}
+
+struct host_table *host_table_new(struct arena *a, const struct vec *hosts, const char *ns)
+{
+	struct host_table *t = arena_alloc(a, sizeof(*t));
+
+	*t = (struct host_table){ .arena = a, .ns = ns, .everywhere = member_table_new(a) };
+	vec_foreach (const struct host *, h, hosts)
+		site_add(a, &t->listed, host_key(h->name))->redirect_to = h->redirect_to;
+	return t;
+}
+
+/* Returns the tables (struct member_table *) of a member's hosts, and notes the dropped ones. */
+static struct vec tables_ensure(
+	struct arena *tmp, struct host_table *t, const char *name, const struct vec *hosts)
+{
+	struct vec tables = { 0 };
+
+	if (hosts->n == 0)
+		vec_add(tmp, &tables, t->everywhere);
+	else
+		vec_add(tmp, &tables, site_add(t->arena, &t->services, span_of(name))->members);
+	vec_foreach (const char *, host, hosts) {
+		const struct site *site = map_get(&t->listed, host_key(host));
+
+		if (site)
+			vec_add(tmp, &tables, site->members);
+		else
+			(void)site_add(t->arena, &t->dropped, host_key(host));
+	}
+	return tables;
+}
+
+void host_table_add(struct host_table *t, const char *name, const struct contract *c,
+	const char *base_paths, void *member)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const struct member_paths unserved = member_paths_read(tmp, c ? NULL : base_paths);
+	const struct vec hosts = c ? member_hosts_of(tmp, c) : unserved.hosts;
+	const struct vec tables = tables_ensure(tmp, t, name, &hosts);
+
+	vec_foreach (struct member_table *, table, &tables) {
+		if (c)
+			member_table_add(t->arena, table, c, member);
+		vec_foreach (const char *, path, &unserved.base)
+			member_table_add_path(t->arena, table, span_of(path), member);
+	}
+}
+
+/* ---- selection ---- */
+
+/* Matches NAME, NAME.NAMESPACE and NAME.NAMESPACE.svc, which any cluster domain may follow. */
+static const struct site *service_find(const struct host_table *t, struct span name)
+{
+	struct span service, label;
+
+	(void)span_next(&name, '.', &service);
+	if (span_next(&name, '.', &label) && !span_is(label, t->ns))
+		return NULL;
+	if (span_next(&name, '.', &label) && !span_is(label, "svc"))
+		return NULL;
+	return map_get(&t->services, service);
+}
+
+static const struct site *site_find(const struct host_table *t, struct span name)
+{
+	const struct site *site = map_get(&t->listed, name);
+
+	if (!site)
+		site = service_find(t, name);
+	if (!site)
+		site = map_get(&t->dropped, name);
+	return site ? site : map_get(&t->listed, host_wildcard_key(name));
+}
+
+/* Finds the site of a request, which may have none. Returns false if its host is malformed. nginx
+ * accepts names such as "x@a.example" and "%61.example", which a backend may read as another
+ * host. */
+static bool request_find_site(const struct host_table *t, const struct host_request *r,
+	const struct site **ret, uint16_t *ret_port)
+{
+	char buffer[MAX_HOST_BYTES];
+	struct origin called;
+
+	if (r->host.n == 0)
+		return r->target_host.n == 0;
+	if (!origin_parse_authority(r->host, &called))
+		return false;
+	const bool is_ipv6 = called.host.at[0] == '[';
+	const struct span name = is_ipv6 ? called.host : host_fold(called.host, buffer);
+
+	if (name.n == 0 || (r->target_host.n > 0 && !span_eq_nocase(r->target_host, name)))
+		return false;
+	*ret = is_ipv6 ? NULL : site_find(t, name);
+	*ret_port = called.port;
+	return true;
+}
+
+struct host_selection host_table_select(
+	struct arena *a, const struct host_table *t, const struct host_request *r)
+{
+	const struct span path = span_before(r->target, '?');
+	struct host_selection selection = { 0 };
+	const struct site *site = NULL;
+	struct member_claim claim;
+
+	if (path.n == 0 || path.at[0] != '/' || span_is(path, "/health") ||
+		span_is(path, "/health/"))
+		return selection;
+	/* A gateway without a list refuses no Host, but a member may still have hosts there. */
+	if (t->listed.n + t->services.n > 0 && !request_find_site(t, r, &site, &selection.port))
+		selection.is_malformed = t->listed.n > 0;
+	selection.redirect_to = site ? site->redirect_to : NULL;
+	if (selection.is_malformed || selection.redirect_to)
+		return selection;
+	claim = member_table_find(a, t->everywhere, path);
+	if (site) {
+		const struct member_claim own = member_table_find(a, site->members, path);
+
+		if (own.member && own.n_segments >= claim.n_segments)
+			claim = own;
+	}
+	selection.member = claim.member;
+	return selection;
+}
