@@ -21,8 +21,9 @@ enum {
 	RECHECK_MS = 60 * 60 * 1000, /* a watch that restarts can miss a deletion */
 };
 
-/* Returns the API's name from a subject "quotas.NAMESPACE.API.mgw-replicas". The result is empty if
- * the variable GATEWAY_REPLICAS has given the log another name. */
+/* Returns the API's name from a subject "quotas.NAMESPACE.API.mgw-replicas". The result is empty
+ * for the namespace's log of plans, and if the variable GATEWAY_REPLICAS has given a log another
+ * name. */
 static struct span log_api(const struct tenant *t, const struct tenant_log *log)
 {
 	const char *name = log->subject + strlen(BUS_QUOTA_PREFIX) + strlen(t->ns) + 1;

@@ -568,3 +568,8 @@ void core_charge(
 {
 	throttle_charge(core->throttle, v, bytes, cost, now_s);
 }
+
+void core_refund(struct core *core, struct verdict *v, bool backend_got_call, int64_t now_s)
+{
+	throttle_refund(core->throttle, v, backend_got_call, now_s);
+}

@@ -107,6 +107,10 @@ void core_learn(struct core *core, const struct core_question *asked,
 void core_charge(
 	struct core *core, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s);
 
+/* Gives a call that has ended with a 5xx back to its plan's quota (limit/refund.h), and updates
+ * the remainders in the verdict. A second call changes nothing. */
+void core_refund(struct core *core, struct verdict *v, bool backend_got_call, int64_t now_s);
+
 struct core_stats {
 	uint64_t token_cache_hits;
 	uint64_t token_cache_misses;

@@ -34,6 +34,8 @@ const struct fault faults[] = {
 	{ 900804, "Message throttled out", "You have exceeded your quota" },
 	{ 900805, "Message blocked", "You have been blocked from accesing the resource" },
 	{ 900806, "Message throttled out", "You have exceeded your quota" },
+	{ 900807, "Message throttled out",
+		"Your calls came too fast. Wait, and then send them more slowly" },
 	{ 900808, "Internal server error occured", "Internal server error occured" },
 	{ 900809, "Internal server error occured", "POLICY ENFORCEMENT ERROR" },
 	{ 900900, "Unclassified Authentication Failure",

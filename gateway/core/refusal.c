@@ -383,6 +383,9 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_ADDRESS_LIMIT] = { .status = 429,
 		.code = 900804,
 		.reason = "limit of the address" },
+	[REFUSAL_BURST_LIMIT] = { .status = 429,
+		.code = 900807,
+		.reason = "burst limit of the plan" },
 	[REFUSAL_NO_POLICY] = { .status = 500, .code = 900809, .reason = "no such policy" },
 	[REFUSAL_CLIENT_BUDGET] = { .status = 429, .code = 429, .reason = "client budget" },
 

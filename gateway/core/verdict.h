@@ -16,6 +16,7 @@
 struct arena;
 struct pairs;
 struct mcp_exchange;
+struct refundable;
 struct window_use;
 
 struct core_request {
@@ -81,6 +82,7 @@ struct verdict_limit {
 	int64_t count; /* 0 if no limit applies */
 	int64_t remaining;
 	int64_t reset_s; /* until the window ends */
+	bool is_shared;	 /* all APIs of the namespace count against it */
 };
 
 /* The state of the limits on cost. */
@@ -170,8 +172,9 @@ struct verdict {
 	const char *limit_key;	/* that limit's `per` value; NULL if absent or possibly secret */
 	const struct window_use *charged; /* limits on bytes or cost: for core_charge */
 	size_t n_charged;
-	struct verdict_cost *cost; /* NULL unless a limit on cost applies */
-	struct span backend_jwt;   /* the JWT that describes the caller to the backend, or empty */
+	const struct refundable *refundable; /* the quotas of plans: for core_refund */
+	struct verdict_cost *cost;	     /* NULL unless a limit on cost applies */
+	struct span backend_jwt; /* the JWT that describes the caller to the backend, or empty */
 	/* The document's name in the caller's credential, or NULL if it is the document's own. */
 	const char *subscribed_title;
 	const char *subscribed_version;

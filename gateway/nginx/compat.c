@@ -430,6 +430,18 @@ bool compat_upstream_has_sent_body(const ngx_http_request_t *r)
 	return r->upstream->request_body_sent;
 }
 
+bool compat_upstream_has_sent_request(const ngx_http_request_t *r)
+{
+	const ngx_array_t *states = r->upstream_states;
+	const ngx_connection_t *open = r->upstream ? r->upstream->peer.connection : NULL;
+
+	/* An attempt's state gets its number of bytes only when the attempt ends. */
+	for (ngx_uint_t i = 0; states && i < states->nelts; i++)
+		if (((const ngx_http_upstream_state_t *)states->elts)[i].bytes_sent > 0)
+			return true;
+	return open && open->sent > 0;
+}
+
 /* Writes to a backend that has begun its response. Progress restarts the read timeout. A failure
  * only stops the upload, because the rest of the response may still be readable. */
 static ngx_int_t upload_write(void *request, ngx_chain_t *in)

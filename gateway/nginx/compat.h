@@ -137,6 +137,9 @@ bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 /* Returns whether the request's body has been sent, so that no buffer of nginx refers to it. */
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 
+/* Returns whether any attempt has sent a byte of the request to a backend. */
+bool compat_upstream_has_sent_request(const ngx_http_request_t *r);
+
 /* Returns whether the body has been sent, and no further attempt will send it again. */
 bool compat_upstream_is_done_with_body(const ngx_http_request_t *r);
 

@@ -378,8 +378,10 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	status = status_of(r, ctx);
 	if (ctx && ctx->verdict.api && ctx->verdict.api->cost != COST_NOWHERE)
 		meter_end(r, ctx);
-	if (ctx)
+	if (ctx) {
+		counters_refund(r, ctx, status);
 		counters_charge(r, apim_of(r), ctx);
+	}
 	metrics_request(apim_of(r), ctx, status, duration_ms(r));
 	if (ctx) {
 		usage_tell(r, apim_of(r), ctx, status, duration_ms(r));

@@ -15,6 +15,7 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/pending.h"
@@ -130,6 +131,17 @@ static bool limit_headers_set(ngx_http_request_t *r, struct ctx *ctx, const stru
 	return number_header_set(r, ctx, "RateLimit-Limit", l->count) &&
 	       number_header_set(r, ctx, "RateLimit-Remaining", l->remaining) &&
 	       number_header_set(r, ctx, "RateLimit-Reset", l->reset_s);
+}
+
+/* Gives a 5xx back before the caller sees it, so that the headers and the next call find the quota
+ * restored. A hook can still change a backend's status, so log_request then decides. */
+static ngx_int_t failure_refund(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (r->err_status != 0)
+		counters_refund(r, ctx, r->err_status);
+	else if (!feature_is_on(apim_of(r), FEATURE_HOOKS))
+		counters_refund(r, ctx, r->headers_out.status);
+	return NGX_OK;
 }
 
 /* Adds Retry-After to temporary refusals, and the RateLimit headers if they are enabled. */
@@ -435,6 +447,7 @@ static const struct {
 } steps[] = {
 	{ http09_refuse, ALL },
 	{ error_replace, ALL },
+	{ failure_refund, ALL },
 	{ limit_headers_add, ALL },
 	{ upstream_complete_refusal, ALL },
 	{ delivery_continue, BACKENDS },

@@ -13,13 +13,17 @@
 
 #include "gateway/core/limit/window.h"
 
+/* The name of the log that stores a namespace's plans with countTogether. It lacks the suffix of an
+ * API's log, so bus-access keeps it while the namespace has any API. */
+#define QUOTA_PLANS_LOG "mgw-plans"
+
 enum {
 	QUOTA_LOGS = 1024,
 	QUOTA_LOG_NAME_BYTES = 256,
 	QUOTA_WAKE_SIGNAL = SIGURG, /* other processes ignore it, so a stale pid does no harm */
 };
 
-/* The state of one API's log of quotas on the bus. nginx claims a slot, and gateway-quotas frees it
+/* The state of one log of quotas on the bus. nginx claims a slot, and gateway-quotas frees it
  * after its last save. The lock guards the members that are not atomic. */
 struct quota_log {
 	char name[QUOTA_LOG_NAME_BYTES]; /* the end of its subject; empty in a free slot */
@@ -28,10 +32,11 @@ struct quota_log {
 	uint64_t claimed_ms;		 /* by nginx's monotonic clock */
 	bool is_wanted;			 /* the API is still here, and still has a quota */
 	bool is_changed;		 /* since gateway-quotas last looked */
-	atomic_bool is_loaded; /* the stored quotas are in the table, or the pod has no login */
-	atomic_bool is_tried;  /* an exchange has succeeded or failed */
-	atomic_bool is_stored; /* the last exchange has succeeded */
-	atomic_bool is_full;   /* some counters did not fit into the store */
+	atomic_bool is_loaded;	/* the stored quotas are in the table, or the pod has no login */
+	atomic_bool is_tried;	/* an exchange has succeeded or failed */
+	atomic_bool is_stored;	/* the last exchange has succeeded */
+	atomic_bool is_full;	/* some counters did not fit into the store */
+	atomic_uint n_counters; /* in the log, without those that yield when it is full */
 };
 
 struct counter_memory {

@@ -254,6 +254,8 @@ static void quota_write(struct out *o, const char *member, const struct verdict_
 	add_number(o, "{\"limit\":", (uint64_t)quota->count);
 	add_number(o, ",\"remaining\":", (uint64_t)quota->remaining);
 	add_number(o, ",\"resets\":", (uint64_t)quota->reset_s);
+	if (quota->is_shared)
+		add(o, ",\"shared\":true");
 	add(o, "}");
 }
 

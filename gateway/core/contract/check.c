@@ -128,6 +128,8 @@ bool limit_finish(struct loader *l, void *object)
 
 	if (!per_finish(l, limit))
 		return false;
+	if (limit->burst)
+		limit->burst->name = limit->name;
 	if (limit->counts_cost && limit->bytes == 0)
 		return field_bad(l, "countsCost", "a limit that also has bytes");
 	if (limit->header_value && !limit->header)

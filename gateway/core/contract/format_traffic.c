@@ -89,6 +89,13 @@ static const struct form override_form = { override_rows, sizeof(OF), NULL };
 #undef OF
 
 #define OF struct limit
+static const struct row burst_rows[] = {
+	{ "count", ROW_NUMBER, ONE(count), REQUIRED, RANGE(1, INT64_MAX) },
+	{ "unitSeconds", ROW_NUMBER, ONE(unit_s), REQUIRED, RANGE(1, 60) },
+	{ "units", ROW_NUMBER, ONE(units), REQUIRED, RANGE(1, INT32_MAX) },
+	{ 0 } };
+static const struct form burst_form = { burst_rows, sizeof(OF), NULL };
+
 static const struct row limit_rows[] = {
 	{ "name", ROW_TEXT, ONE(name), REQUIRED },
 	{ "count", ROW_NUMBER, ONE(count), REQUIRED, RANGE(1, INT64_MAX) },
@@ -98,6 +105,7 @@ static const struct row limit_rows[] = {
 	{ "bytes", ROW_NUMBER, ONE(bytes), RANGE(1, INT64_MAX) },
 	{ "countsCost", ROW_FLAG, ONE(counts_cost) },
 	{ "countsTogether", ROW_FLAG, ONE(counts_together) },
+	{ "burst", ROW_POINTER, ONE(burst), .form = &burst_form },
 	{ "header", ROW_TEXT, ONE(header), A_HEADER },
 	{ "headerValue", ROW_TEXT, ONE(header_value) },
 	{ "addressFirst", ROW_TEXT, ONE(address_first) },

@@ -55,9 +55,12 @@ struct limit {
 	int64_t bytes; /* received and sent; 0: any amount */
 	int64_t unit_s;
 	int64_t units;
-	bool over_quota;      /* counted, never refused */
-	bool counts_cost;     /* `bytes` is a cost, here and in the counters (ADR 183) */
-	bool counts_together; /* all lists of one API that name it share its counters */
+	bool over_quota;  /* counted, never refused */
+	bool counts_cost; /* `bytes` is a cost, here and in the counters (ADR 183) */
+	/* All lists of one API that name it share its counters. Those of a plan are shared by all
+	 * APIs of the namespace. */
+	bool counts_together;
+	struct limit *burst; /* a plan's second window, or NULL */
 
 	const char *header;	  /* in lower case; NULL: no condition */
 	const char *header_value; /* NULL: any */
@@ -100,6 +103,9 @@ enum {
 
 /* NULL: no such policy. */
 const struct limit *limits_find(const struct limits *l, enum limit_list list, const char *name);
+
+/* Returns a copy that shares the limit's texts, overrides and burst. */
+struct limit *limit_copy(struct arena *a, const struct limit *l);
 
 /* Seconds. */
 int64_t limit_window_s(const struct limit *l);

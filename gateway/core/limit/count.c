@@ -3,6 +3,8 @@
  * part that this replica may use; otherwise it is NULL. */
 #include "gateway/core/limit/count.h"
 
+#include <sys/param.h>
+
 #include "gateway/core/replica/share.h"
 
 static int64_t common_now_s(struct window_table *t, int64_t now_s)
@@ -20,7 +22,14 @@ static bool limit_is_reached(struct share *share, struct window_use *u)
 		return false;
 	if (u->left <= 0 || (l->bytes > 0 && u->bytes >= l->bytes - u->other_bytes))
 		return true;
-	return share && share_is_divided(share, l) && !share_has_room(share, u);
+	if (!share || !share_is_divided(share, l))
+		return false;
+	const int64_t left_in_store = u->left;
+	const bool has_room = share_has_room(share, u);
+
+	/* A lease can be older than the calls that other gateways have stored. */
+	u->left = MIN(u->left, left_in_store);
+	return !has_room;
 }
 
 /* Counts a request against all n limits and returns n. If a limit is reached, it counts nothing and

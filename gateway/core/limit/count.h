@@ -18,6 +18,10 @@ struct core_counters {
 	/* These keep the members of a shared gateway apart. */
 	const unsigned char *secret; /* for hashing keys; NULL selects the table's */
 	uint32_t log_id;	     /* see struct window_entry */
+
+	/* Hashes the keys of plans with countTogether, and is the same in all APIs of the
+	 * namespace. NULL selects the table's secret. */
+	const unsigned char *plans_secret;
 };
 
 static inline void core_counters_lock(const struct core_counters *c)

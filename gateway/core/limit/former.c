@@ -3,7 +3,6 @@
 #include <sys/param.h>
 
 #include "gateway/core/limit/period.h"
-#include "lib/base/arena.h"
 
 static bool has_quota(const struct levels *l)
 {
@@ -16,9 +15,8 @@ static bool has_quota(const struct levels *l)
 /* What the counter has left of its limit. */
 static const struct limit *limit_rest(struct arena *a, const struct window_use *u)
 {
-	struct limit *rest = arena_alloc(a, sizeof(*rest));
+	struct limit *rest = limit_copy(a, u->limit);
 
-	*rest = *u->limit;
 	rest->count = u->left;
 	if (rest->bytes > 0)
 		rest->bytes = MAX(rest->bytes - u->bytes - u->other_bytes, 1);
@@ -87,7 +85,8 @@ void former_continue(struct levels *l, int64_t now_s)
 		const struct window_entry *e = former_find(c->table, u, former.uses[i].key, now_s);
 		struct window_entry *own = window_find(c->table, &u->key);
 
-		if (!e || e == own || window_is_of_larger_unit(e, own, u->limit, now_s)) {
+		if (!e || e == own || u->is_shared ||
+			window_is_of_larger_unit(e, own, u->limit, now_s)) {
 			if (own)
 				own->searched = window_table_joins(c->table);
 			continue;

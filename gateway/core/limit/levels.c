@@ -15,6 +15,9 @@ enum {
 /* Distinguishes the keys of limits on cost, so that no edit turns stored bytes into cost. */
 #define COST_MARK (UINT64_C(0x636f7374) << 32)
 
+/* Distinguishes the key of a burst from that of its plan. */
+#define BURST_MARK (UINT64_C(0x62727374) << 32)
+
 /* Part of every counter's key, so that levels never share one. Do not renumber: stored counts
  * outlive an upgrade. The same holds for the texts of each key. */
 enum level {
@@ -26,6 +29,8 @@ enum level {
 	LEVEL_LISTED = 'l',
 	LEVEL_TOGETHER = 't',
 	LEVEL_USER = 'u',
+	LEVEL_SHARED_CONSUMER = 'c',
+	LEVEL_SHARED_APPLICATION = 'n',
 };
 
 /* Only as much as distinguishes it from the gateway's other documents, so that edits keep the
@@ -67,6 +72,7 @@ struct level_texts level_texts_make(struct arena *a, const struct contract *c)
 static struct window_key key_hash(
 	const struct levels *l, enum level level, const struct span *texts, size_t n)
 {
+	const bool is_shared = level == LEVEL_SHARED_CONSUMER || level == LEVEL_SHARED_APPLICATION;
 	size_t size = 1;
 	uint64_t hash[2];
 	char *bytes, *at;
@@ -79,7 +85,7 @@ static struct window_key key_hash(
 		at = mempcpy(at, &(uint32_t){ (uint32_t)texts[i].n }, sizeof(uint32_t));
 		at = texts[i].n > 0 ? mempcpy(at, texts[i].at, texts[i].n) : at;
 	}
-	siphash(l->counters->secret, bytes, size, hash);
+	siphash(is_shared ? l->counters->plans_secret : l->counters->secret, bytes, size, hash);
 	return (struct window_key){ hash[0], hash[1] };
 }
 
@@ -127,6 +133,34 @@ static struct window_key subscription_key(struct levels *l, const struct caller 
 
 	return key_hash(
 		l, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
+}
+
+/* An application has a plan for each API, so the plan's name keeps its calls to one product from
+ * using up its plan for another. */
+static struct window_key shared_subscription_key(const struct levels *l, const struct limit *plan)
+{
+	const struct caller *who = l->who;
+	const struct span texts[] = { span_of(plan->name), span_of(who->issuer),
+		span_of(who->security), span_of(who->application), span_of(who->user) };
+
+	return key_hash(l, LEVEL_SHARED_APPLICATION, texts,
+		ARRAY_LEN(texts) - (who->has_application ? 1 : 0));
+}
+
+static struct window_key consumer_key(const struct levels *l, const struct planned_consumer *c)
+{
+	const struct span texts[] = { l->document, span_of(c->name), span_of(c->name),
+		span_of(c->security) };
+
+	return key_hash(l, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts));
+}
+
+static struct window_key shared_consumer_key(
+	const struct levels *l, const struct planned_consumer *c)
+{
+	const struct span texts[] = { span_of(c->plan), span_of(c->security), span_of(c->name) };
+
+	return key_hash(l, LEVEL_SHARED_CONSUMER, texts, ARRAY_LEN(texts));
 }
 
 static struct window_key application_key(struct levels *l, const struct caller *who)
@@ -211,9 +245,8 @@ static void add_operation(const struct limit *limit, const struct verdict *v, st
 /* The same, counted and never reached. */
 static const struct limit *without_end(struct arena *a, const struct limit *limit)
 {
-	struct limit *copy = arena_alloc(a, sizeof(*copy));
+	struct limit *copy = limit_copy(a, limit);
 
-	*copy = *limit;
 	copy->over_quota = true;
 	return copy;
 }
@@ -285,22 +318,65 @@ static bool add_documented(const struct verdict *v, struct levels *l)
 	return true;
 }
 
-/* Adds a consumer's plan, under the key that the consumer has without one. A change of the plan
- * therefore keeps the count. */
+/* Adds a plan with countTogether. An API that measures no cost is not limited by cost, but counts
+ * its calls under the same key as the others. */
+static void add_shared(struct levels *l, const struct limit *plan, struct window_key key)
+{
+	struct window_use *u = &l->uses[l->n];
+
+	add(l, REFUSAL_SUBSCRIPTION_LIMIT, plan, key);
+	u->is_shared = true;
+	u->log_id = WINDOW_PLANS_LOG_ID;
+	if (!plan->counts_cost || l->verdict->api->cost != COST_NOWHERE)
+		return;
+	struct limit *of_calls = limit_copy(l->a, plan);
+
+	of_calls->counts_cost = false;
+	of_calls->bytes = 0;
+	u->limit = of_calls;
+}
+
+/* Adds the burst of a plan. `key` is that of the caller in this API. */
+static void add_burst(struct levels *l, const struct limit *plan, struct window_key key)
+{
+	key.a ^= BURST_MARK;
+	add(l, REFUSAL_BURST_LIMIT, plan->burst, key);
+}
+
+/* Adds a consumer's plan. Without countTogether, it has the key that the consumer has without a
+ * plan, so a change of the plan keeps the count. */
 static void add_plan(const struct planned_consumer *c, struct levels *l)
 {
 	static const struct limit of_missing_plan = {
 		.name = "Default", .count = MISSING_PLAN_CALLS, .unit_s = 60, .units = 1
 	};
-	const struct span texts[] = { l->document, span_of(c->name), span_of(c->name),
-		span_of(c->security) };
 	const struct limit *limit = limits_find(&l->contract->limits, LIMIT_SUBSCRIPTION, c->plan);
 
 	if (!limit)
 		limit = &of_missing_plan;
-	if (condition_holds(limit, &l->facts))
-		add(l, REFUSAL_SUBSCRIPTION_LIMIT, limit,
-			key_hash(l, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts)));
+	if (!condition_holds(limit, &l->facts))
+		return;
+	if (limit->counts_together)
+		add_shared(l, limit, shared_consumer_key(l, c));
+	else
+		add(l, REFUSAL_SUBSCRIPTION_LIMIT, limit, consumer_key(l, c));
+	if (limit->burst)
+		add_burst(l, limit, consumer_key(l, c));
+}
+
+/* Adds the plan that a token names, or Default. */
+static void add_subscription(const struct limit *limit, struct levels *l)
+{
+	if (!condition_holds(limit, &l->facts))
+		return;
+	if (l->who->over_quota)
+		limit = without_end(l->a, limit);
+	if (limit->counts_together)
+		add_shared(l, limit, shared_subscription_key(l, limit));
+	else
+		add(l, REFUSAL_SUBSCRIPTION_LIMIT, limit, subscription_key(l, l->who));
+	if (limit->burst)
+		add_burst(l, limit, subscription_key(l, l->who));
 }
 
 static bool subscription_is_limited(const struct caller *who, const struct contract_api *api)
@@ -327,10 +403,7 @@ static bool add_caller(const struct caller *who, const struct verdict *v, struct
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return tier_is_missing(l, who->subscription_tier);
-		if (condition_holds(limit, &l->facts))
-			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
-				who->over_quota ? without_end(l->a, limit) : limit,
-				subscription_key(l, who));
+		add_subscription(limit, l);
 	}
 	if (!is_unlimited(who->application_tier)) {
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);
@@ -367,14 +440,16 @@ static bool add_address(const struct verdict *v, struct levels *l)
 		return true;
 	const struct span user = signed_in_user(v);
 	const struct span texts[] = { l->document, user };
+	const struct window_key key =
+		user.n > 0 ? key_hash(l, LEVEL_USER, texts, ARRAY_LEN(texts)) : address_key(l);
 
-	if (user.n > 0) {
-		add(l, REFUSAL_ADDRESS_LIMIT, limit,
-			key_hash(l, LEVEL_USER, texts, ARRAY_LEN(texts)));
-	} else {
-		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
+	add(l, REFUSAL_ADDRESS_LIMIT, limit, key);
+	if (user.n == 0)
 		last_mark_address(l);
-	}
+	if (limit->burst)
+		add_burst(l, limit, key);
+	if (limit->burst && user.n == 0)
+		last_mark_address(l);
 	return true;
 }
 

@@ -7,10 +7,13 @@
  * - subscription (900804): the token's subscribedAPIs, else Default; for application and API
  * - a consumer's plan (900804), instead of Default; for consumer and API
  * - application (900803): the token's application.tier; for application and user
- * - open (900804), instead of the last two: Unauthenticated; for address and API
+ * - the burst of either plan (900807); for caller and API
+ * - open (900804), instead of the caller's levels: Unauthenticated; for address and API
  *
  * A caller without an application is its issuer, OAuth client and user, at both of its levels.
  * Without an issuer, its Security stands in that place.
+ *
+ * A plan with countTogether has one counter for each caller in all APIs of the namespace.
  *
  * A limit with `per` has a counter for each value within its level: see per.h.
  */
@@ -66,7 +69,7 @@ struct levels {
 	struct span document;
 	struct window_use uses[WINDOW_USES];
 	enum refusal_id refusals[WINDOW_USES];
-	int64_t carried[WINDOW_USES]; /* calls that former_continue took off each limit */
+	int64_t carried[WINDOW_USES]; /* what each use's count lacks to that of its policy */
 	size_t n;
 	const char *missing; /* a tier without a policy */
 	bool has_former;     /* some keys differ from those of 0.2.0 */

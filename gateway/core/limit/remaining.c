@@ -9,12 +9,17 @@ static bool use_is_of_plan(const struct counted *c, size_t i)
 	return c->refusals[i] == REFUSAL_SUBSCRIPTION_LIMIT;
 }
 
+static bool use_is_burst(const struct counted *c, size_t i)
+{
+	return c->refusals[i] == REFUSAL_BURST_LIMIT;
+}
+
 static struct verdict_limit calls_of(const struct counted *c, size_t i)
 {
 	const struct window_use *u = &c->uses[i];
 
-	return (struct verdict_limit){ u->limit->count + c->carried[i], MAX(u->left, 0),
-		u->reset_s };
+	return (struct verdict_limit){ u->limit->count + c->carried[i], MAX(u->left, 0), u->reset_s,
+		u->is_shared };
 }
 
 /* Returns the state of the limit on bytes or cost. */
@@ -22,7 +27,8 @@ static struct verdict_limit amount_of(const struct window_use *u)
 {
 	const int64_t left = MAX(u->limit->bytes - u->bytes, 0);
 
-	return (struct verdict_limit){ u->limit->bytes, MAX(left - u->other_bytes, 0), u->reset_s };
+	return (struct verdict_limit){ u->limit->bytes, MAX(left - u->other_bytes, 0), u->reset_s,
+		u->is_shared };
 }
 
 static bool amount_is_used_up(const struct window_use *u)
@@ -68,14 +74,15 @@ static void cost_set(struct arena *a, const struct counted *c, struct verdict *r
 		ret->cost->shown = amount_of(nearest);
 }
 
-/* Shows the limit that the client will meet first. */
-static void admission_describe(struct arena *a, const struct counted *c, struct verdict *ret)
+/* Shows the limit that the client will meet first, and returns its index. A burst would hide the
+ * quota, so it is not shown. It is never the first use, because it follows its plan. */
+static size_t admission_describe(struct arena *a, const struct counted *c, struct verdict *ret)
 {
 	struct window_use *charged = NULL;
 	size_t nearest = 0;
 
 	for (size_t i = 0; i < c->n; i++) {
-		if (c->uses[i].left < c->uses[nearest].left)
+		if (c->uses[i].left < c->uses[nearest].left && !use_is_burst(c, i))
 			nearest = i;
 		if (use_is_of_plan(c, i))
 			ret->plan_limit = calls_of(c, i);
@@ -89,11 +96,13 @@ static void admission_describe(struct arena *a, const struct counted *c, struct 
 	ret->charged = charged;
 	if (charged)
 		cost_set(a, c, ret);
+	return nearest;
 }
 
 /* Shows the reached limit that ends last, because a retry before that would fail. If the cost is
- * used up, calls may remain, so they are not reported as used up. */
-static void refusal_describe(struct arena *a, const struct counted *c, struct verdict *ret)
+ * used up, calls may remain, so they are not reported as used up. Returns the index of the
+ * limit that the response names, which is a burst only if the headers show that burst. */
+static size_t refusal_describe(struct arena *a, const struct counted *c, struct verdict *ret)
 {
 	size_t last = c->refused;
 
@@ -113,14 +122,14 @@ static void refusal_describe(struct arena *a, const struct counted *c, struct ve
 		ret->cost->shown = amount_of(&c->uses[last]);
 		ret->limit.count = 0;
 	}
+	return use_is_burst(c, last) || use_is_burst(c, c->refused) ? last : c->refused;
 }
 
-void remaining_set(struct arena *a, const struct counted *c, struct verdict *ret)
+size_t remaining_set(struct arena *a, const struct counted *c, struct verdict *ret)
 {
 	if (c->refused < c->n)
-		refusal_describe(a, c, ret);
-	else if (c->n > 0)
-		admission_describe(a, c, ret);
+		return refusal_describe(a, c, ret);
+	return c->n > 0 ? admission_describe(a, c, ret) : 0;
 }
 
 void remaining_update_cost(struct window_table *t, struct verdict_cost *cost, int64_t now_s)

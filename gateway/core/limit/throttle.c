@@ -7,6 +7,7 @@
 #include "gateway/core/http/settled.h"
 #include "gateway/core/limit/former.h"
 #include "gateway/core/limit/per.h"
+#include "gateway/core/limit/refund.h"
 #include "gateway/core/limit/remaining.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
@@ -43,6 +44,8 @@ struct throttle *throttle_new(const struct contract *c, const struct core_counte
 	}
 	if (!t->counters.secret)
 		t->counters.secret = window_table_secret(t->counters.table);
+	if (!t->counters.plans_secret)
+		t->counters.plans_secret = window_table_secret(t->counters.table);
 	return t;
 }
 
@@ -55,7 +58,8 @@ void throttle_free(struct throttle *t)
 	free(t);
 }
 
-static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may_wait)
+/* Only the first attempt may wait for other replicas. */
+static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool is_first)
 {
 	const struct core_counters *c = &t->counters;
 	size_t at;
@@ -63,8 +67,10 @@ static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may
 	if (l->n == 0)
 		return 0;
 	core_counters_lock(c);
+	if (is_first)
+		refunds_apply(l, now_s);
 	if (c->share)
-		c->share->may_wait = may_wait;
+		c->share->may_wait = is_first;
 	at = window_take(c->table, c->share, l->uses, l->n, now_s);
 	core_counters_unlock(c);
 	return at;
@@ -97,7 +103,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		.who = who,
 		.facts = { r, r->client, ret->token.n + ret->consumer.n > 0 ? who->token : NULL },
 		.verdict = ret };
-	size_t refused;
+	size_t refused, shown;
 
 	if (!levels_collect(&l)) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
@@ -113,11 +119,14 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		refused = take(t, &l, r->now_s, false);
 	}
 	ret->has_planned_consumer = who->consumer.plan != NULL;
-	remaining_set(a, &(struct counted){ l.uses, l.refusals, l.carried, l.n, refused }, ret);
-	if (refused == l.n)
+	shown = remaining_set(
+		a, &(struct counted){ l.uses, l.refusals, l.carried, l.n, refused }, ret);
+	if (refused == l.n) {
+		refunds_prepare(&l, shown, ret);
 		return true;
-	fault_set(a, l.refusals[refused], ret);
-	refusal_name_limit(&l, refused, ret);
+	}
+	fault_set(a, l.refusals[shown], ret);
+	refusal_name_limit(&l, shown, ret);
 	return false;
 }
 
@@ -138,4 +147,19 @@ void throttle_charge(
 	if (v->cost)
 		remaining_update_cost(c->table, v->cost, now_s);
 	core_counters_unlock(c);
+}
+
+void throttle_refund(struct throttle *t, struct verdict *v, bool backend_got_call, int64_t now_s)
+{
+	const struct core_counters *c = &t->counters;
+
+	core_counters_lock(c);
+	for (const struct refundable *quota = v->refundable; quota; quota = quota->next) {
+		if (!refund_count(c->table, quota, backend_got_call, now_s))
+			continue;
+		v->limit.remaining += quota->is_limit;
+		v->plan_limit.remaining += quota->is_plan_limit;
+	}
+	core_counters_unlock(c);
+	v->refundable = NULL;
 }

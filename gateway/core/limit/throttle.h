@@ -21,4 +21,6 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 void throttle_charge(
 	struct throttle *t, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s);
 
+void throttle_refund(struct throttle *t, struct verdict *v, bool backend_got_call, int64_t now_s);
+
 #endif

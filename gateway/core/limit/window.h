@@ -26,8 +26,8 @@ struct window_table;
 
 enum {
 	WINDOW_WAYS = 16, /* the places in a bucket */
-	WINDOW_USES =
-		5 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED, /* counters that one request may need */
+	/* The counters that one request may need: five tiers, two bursts, and the listed limits. */
+	WINDOW_USES = 5 + 2 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED,
 	WINDOW_SECRET_BYTES = 16,
 	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
 	WINDOW_LOG_ID_BITS = 29,
@@ -89,6 +89,7 @@ struct window_use {
 	bool is_lacking; /* not reached: other replicas have to be asked first */
 	bool is_alone;	 /* not reached as far as is known here: they did not answer */
 
+	bool is_shared;	 /* all APIs of the namespace use this counter */
 	uint32_t log_id; /* see struct window_entry */
 };
 
@@ -107,8 +108,8 @@ struct window_entry {
 	int64_t bytes;
 	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
-	/* Identifies the log that stores a quota. It is 0 except for members of a shared gateway.
-	 */
+	/* Identifies the log that stores a quota. It is 0 except for members of a shared gateway,
+	 * and for WINDOW_PLANS_LOG_ID. */
 	unsigned int log_id : WINDOW_LOG_ID_BITS;
 	bool is_quota : 1;
 	bool has_fixed_end : 1;	   /* see period_is_fixed */
@@ -117,6 +118,9 @@ struct window_entry {
 };
 
 #define WINDOW_MAX_LOG_ID ((1U << WINDOW_LOG_ID_BITS) - 1)
+
+/* Identifies the namespace's log, which stores the plans with countTogether. */
+#define WINDOW_PLANS_LOG_ID WINDOW_MAX_LOG_ID
 
 static inline void window_mark_quota(struct window_entry *e, uint32_t log_id)
 {

@@ -5,7 +5,7 @@
 #include "lib/base/str.h"
 
 enum {
-	MAGIC = 0x75736739, /* the number at its end is the layout's */
+	MAGIC = 0x7573673a, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 

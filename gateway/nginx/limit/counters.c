@@ -5,6 +5,7 @@
 #include "gateway/core/contract/setting.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/shared/memory.h"
 #include "lib/base/hash.h"
@@ -26,13 +27,20 @@ struct zone {
 	struct share_memory *share; /* NULL: no other replicas */
 };
 
+/* A revision stores its quotas in up to two logs. */
+enum log_kind {
+	LOG_OF_API,
+	LOG_OF_PLANS, /* the namespace's, for plans with countTogether */
+	LOG_KINDS,
+};
+
 /* A revision's access to the counters. */
 struct view {
 	struct counter_memory *memory;
-	struct replicas *replicas; /* NULL if there are no others */
-	struct quota_log *log;	   /* NULL unless the revision has quotas that are stored */
-	unsigned char secret[SHA256_BYTES]; /* keys use the first WINDOW_SECRET_BYTES */
-	uint32_t log_id;
+	struct replicas *replicas;	   /* NULL if there are no others */
+	struct quota_log *logs[LOG_KINDS]; /* NULL unless the revision stores quotas in it */
+	unsigned char secrets[LOG_KINDS][SHA256_BYTES]; /* keys use the first WINDOW_SECRET_BYTES */
+	uint32_t log_id;				/* of LOG_OF_API */
 };
 
 static ngx_shm_zone_t *zone_of(const struct apim *m)
@@ -73,7 +81,8 @@ static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 	void *memory;
 
 	if (replicas_of(m))
-		replicas_window_secret(replicas_of(m), NULL, secret);
+		replicas_window_secret(
+			replicas_of(m), replicas_name(m->arena, replicas_of(m), NULL), secret);
 	else if (RAND_bytes(secret, sizeof(secret)) != 1)
 		return false;
 	z->memory = memory_new(pool, counter_memory_bytes(entries_of(m)));
@@ -112,7 +121,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 static ngx_str_t *name_of(const struct apim *m)
 {
 	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
-	const char *text = arena_printf(m->arena, "apim_counters_8%s", suffix);
+	const char *text = arena_printf(m->arena, "apim_counters_9%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
 	*name = (ngx_str_t){ strlen(text), (u_char *)(uintptr_t)text };
@@ -149,8 +158,9 @@ static void unlock(void *view)
 {
 	const struct view *v = view;
 
-	if (v->log)
-		v->log->is_changed = true;
+	for (enum log_kind kind = 0; kind < LOG_KINDS; kind++)
+		if (v->logs[kind])
+			v->logs[kind]->is_changed = true;
 	if (v->replicas)
 		replicas_unlock(v->replicas);
 	else
@@ -166,8 +176,9 @@ struct core_counters counters_of(const struct apim *m)
 		.unlock = unlock,
 		.arg = v,
 		.share = v->replicas ? replicas_share(v->replicas) : NULL,
-		.secret = v->secret,
-		.log_id = v->log_id };
+		.secret = v->secrets[LOG_OF_API],
+		.log_id = v->log_id,
+		.plans_secret = v->secrets[LOG_OF_PLANS] };
 }
 
 uint64_t counters_evicted(const struct apim *m)
@@ -204,64 +215,120 @@ size_t counters_untouched_bytes(const struct apim *m)
 	return bytes;
 }
 
+static bool log_is_awaited(const struct quota_log *log)
+{
+	return log && !log->is_loaded &&
+	       ngx_current_msec <
+		       log->claimed_ms + (log->is_tried ? LOAD_RETRY_MS : LOAD_TIMEOUT_MS);
+}
+
 bool counters_are_loaded(const struct apim *m)
 {
-	const struct quota_log *log = view_of(m)->log;
+	const struct view *v = view_of(m);
 
-	return !log || log->is_loaded ||
-	       ngx_current_msec >=
-		       log->claimed_ms + (log->is_tried ? LOAD_RETRY_MS : LOAD_TIMEOUT_MS);
+	return !log_is_awaited(v->logs[LOG_OF_API]) && !log_is_awaited(v->logs[LOG_OF_PLANS]);
 }
 
 bool counters_are_stored(const struct apim *m)
 {
 	const struct zone *z = zone_of(m)->data;
+	const struct view *v = view_of(m);
 
-	return view_of(m)->log ? view_of(m)->log->is_stored : z->launcher != 0;
+	for (enum log_kind kind = 0; kind < LOG_KINDS; kind++)
+		if (v->logs[kind] && !v->logs[kind]->is_stored)
+			return false;
+	return z->launcher != 0;
 }
 
 bool counters_overflow_store(const struct apim *m)
 {
-	return view_of(m)->log && view_of(m)->log->is_full;
-}
+	const struct view *v = view_of(m);
 
-static bool limits_have_quota(const struct limits *l)
-{
-	for (size_t list = 0; list < LIMIT_LISTS; list++)
-		for (size_t i = 0; i < l->n[list]; i++)
-			if (limit_window_s(&l->lists[list][i]) >= WINDOW_QUOTA_S)
-				return true;
+	for (enum log_kind kind = 0; kind < LOG_KINDS; kind++)
+		if (v->logs[kind] && v->logs[kind]->is_full)
+			return true;
 	return false;
 }
 
-static void log_release(void *view)
+bool counters_count_shared(const struct apim *m, uint64_t *ret)
+{
+	const struct quota_log *log = view_of(m)->logs[LOG_OF_PLANS];
+
+	*ret = log ? log->n_counters : 0;
+	return log != NULL;
+}
+
+/* Returns whether a caller can have a plan, which is not so for one with a password. */
+static bool contract_accepts_plans(const struct contract *c)
+{
+	for (size_t i = 0; i < c->n_schemes; i++)
+		if (c->schemes[i].type != SCHEME_BASIC)
+			return true;
+	return c->n_issuers > 0;
+}
+
+static bool contract_has_quota(const struct contract *c, enum log_kind kind)
+{
+	for (enum limit_list list = 0; list < LIMIT_LISTS; list++)
+		for (size_t i = 0; i < c->limits.n[list]; i++) {
+			const struct limit *l = &c->limits.lists[list][i];
+			const bool is_shared = list == LIMIT_SUBSCRIPTION && l->counts_together;
+
+			if (limit_window_s(l) >= WINDOW_QUOTA_S &&
+				is_shared == (kind == LOG_OF_PLANS))
+				return true;
+		}
+	return false;
+}
+
+static void logs_release(void *view)
 {
 	const struct view *v = view;
 
 	counter_memory_lock(v->memory);
 	/* At a reload, the new workers may not have loaded the API yet. */
-	if (--v->log->n_holds == 0 && !ngx_exiting)
-		v->log->is_wanted = false;
+	for (enum log_kind kind = 0; kind < LOG_KINDS; kind++)
+		if (v->logs[kind] && --v->logs[kind]->n_holds == 0 && !ngx_exiting)
+			v->logs[kind]->is_wanted = false;
 	counter_memory_unlock(v->memory);
 }
 
-/* Has gateway-quotas load and store the API's quotas for as long as the revision exists. */
-static bool log_hold(const struct apim *m, struct view *v, pid_t launcher, struct err *err)
+static const char *log_name(const struct apim *m, enum log_kind kind)
 {
-	const char *name = replicas_name(m->arena, v->replicas, m->member->name);
+	if (kind == LOG_OF_PLANS)
+		return QUOTA_PLANS_LOG;
+	return replicas_name(m->arena, replicas_of(m), m->member->name);
+}
+
+/* Has gateway-quotas load and store the log's quotas until logs_release. */
+static bool log_hold(const struct apim *m, enum log_kind kind, pid_t launcher, struct err *err)
+{
+	struct view *v = view_of(m);
 
 	ngx_time_update(); /* a large contract takes long to load */
-	v->log = counter_memory_hold_log(v->memory, name, v->log_id, ngx_current_msec);
-	if (!v->log)
+	v->logs[kind] = counter_memory_hold_log(v->memory, log_name(m, kind),
+		kind == LOG_OF_PLANS ? WINDOW_PLANS_LOG_ID : v->log_id, ngx_current_msec);
+	if (!v->logs[kind])
 		return err_set(err, ERR_LIMIT,
 			"the gateway stores the quotas of %d APIs already: move this API to another gateway",
 			QUOTA_LOGS);
-	arena_defer(m->arena, log_release, v);
 	if (v->memory->quotas_pid != 0)
 		(void)kill(v->memory->quotas_pid, QUOTA_WAKE_SIGNAL);
 	else
 		(void)kill(launcher, SIGIO);
 	return true;
+}
+
+/* A pod reads a log after each write to it, so it holds only those that its API can need. */
+static bool logs_hold(const struct apim *m, pid_t launcher, struct err *err)
+{
+	const struct contract *c = m->contract;
+
+	arena_defer(m->arena, logs_release, view_of(m));
+	if (contract_has_quota(c, LOG_OF_API) && !log_hold(m, LOG_OF_API, launcher, err))
+		return false;
+	return !contract_accepts_plans(c) || !contract_has_quota(c, LOG_OF_PLANS) ||
+	       log_hold(m, LOG_OF_PLANS, launcher, err);
 }
 
 /* Returns an id that is the same in all replicas. Should two members ever get the same one, each
@@ -272,7 +339,7 @@ static uint32_t log_id_of(const struct view *v, const char *member)
 
 	if (!member)
 		return 0;
-	siphash(v->secret, member, strlen(member), hash);
+	siphash(v->secrets[LOG_OF_API], member, strlen(member), hash);
 	return 1 + (uint32_t)(hash[0] % WINDOW_MAX_LOG_ID);
 }
 
@@ -286,14 +353,15 @@ bool counters_load(struct apim *m, struct err *err)
 	v->memory = z->memory;
 	v->replicas = replicas_of(m);
 	if (!v->replicas) {
-		hmac_sha256(
-			counters_secret(m), WINDOW_SECRET_BYTES, member.at, member.n, v->secret);
+		hmac_sha256(counters_secret(m), WINDOW_SECRET_BYTES, member.at, member.n,
+			v->secrets[LOG_OF_API]);
+		memcpy(v->secrets[LOG_OF_PLANS], counters_secret(m), WINDOW_SECRET_BYTES);
 		return true;
 	}
-	replicas_window_secret(v->replicas, m->member->name, v->secret);
+	for (enum log_kind kind = 0; kind < LOG_KINDS; kind++)
+		replicas_window_secret(v->replicas, log_name(m, kind), v->secrets[kind]);
 	v->log_id = log_id_of(v, m->member->name);
-	return z->launcher == 0 || !limits_have_quota(&m->contract->limits) ||
-	       log_hold(m, v, z->launcher, err);
+	return z->launcher == 0 || logs_hold(m, z->launcher, err);
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)
@@ -318,6 +386,13 @@ void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ct
 	core_charge(m->core, &ctx->verdict,
 		(int64_t)r->request_length + (int64_t)r->connection->sent, ctx->cost.amount,
 		ngx_time());
+}
+
+void counters_refund(ngx_http_request_t *r, struct ctx *ctx, ngx_uint_t status)
+{
+	if (status >= NGX_HTTP_INTERNAL_SERVER_ERROR && ctx->verdict.refundable)
+		core_refund(apim_of(r)->core, &ctx->verdict, compat_upstream_has_sent_request(r),
+			ngx_time());
 }
 
 const unsigned char *counters_secret(const struct apim *m)

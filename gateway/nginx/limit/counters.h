@@ -27,11 +27,17 @@ bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is reachable */
 /* Returns whether some quota counters did not fit into the store on the bus. */
 bool counters_overflow_store(const struct apim *m);
+/* Counts the namespace's stored counters of plans with countTogether. Returns false if the revision
+ * does not store them. */
+bool counters_count_shared(const struct apim *m, uint64_t *ret);
 
 /* Logs a warning, at most once a minute, if counters have been evicted. */
 void counters_complain(ngx_http_request_t *r, const struct apim *m);
 
 /* Charges the bytes of a finished request to its limits. */
 void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx);
+
+/* Gives the call back to its plan's quota if the status is a 5xx. It does so only once. */
+void counters_refund(ngx_http_request_t *r, struct ctx *ctx, ngx_uint_t status);
 
 #endif

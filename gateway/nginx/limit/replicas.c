@@ -127,11 +127,9 @@ const char *replicas_name(struct arena *a, const struct replicas *p, const char 
 }
 
 void replicas_window_secret(
-	const struct replicas *p, const char *member, unsigned char ret[WINDOW_SECRET_BYTES])
+	const struct replicas *p, const char *name, unsigned char ret[WINDOW_SECRET_BYTES])
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct datagram_keys *keys =
-		datagram_keys_new(p->secret.at, p->secret.n, replicas_name(a, p, member));
+	struct datagram_keys *keys = datagram_keys_new(p->secret.at, p->secret.n, name);
 
 	datagram_window_secret(keys, ret);
 	datagram_keys_free(keys);

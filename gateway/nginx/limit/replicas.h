@@ -20,11 +20,13 @@ struct share_memory;
 bool replicas_configure(ngx_conf_t *cf, struct apim *m);
 struct replicas *replicas_of(const struct apim *m); /* NULL: limits count in this replica only */
 
-/* These return the name of the replicas, and the secret of the counters' keys, that a member would
- * have in a dedicated gateway. If `member` is NULL, they return this gateway's own. */
+/* Returns the name of the replicas that a member would have in a dedicated gateway, or this
+ * gateway's own if `member` is NULL. */
 const char *replicas_name(struct arena *a, const struct replicas *p, const char *member);
+
+/* Derives the secret of the counters' keys from the namespace's key and the name of their log. */
 void replicas_window_secret(
-	const struct replicas *p, const char *member, unsigned char ret[WINDOW_SECRET_BYTES]);
+	const struct replicas *p, const char *name, unsigned char ret[WINDOW_SECRET_BYTES]);
 
 /* For the zone of counters. Another fingerprint: other replicas. */
 const char *replicas_fingerprint(const struct replicas *p);

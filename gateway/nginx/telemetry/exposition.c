@@ -106,6 +106,14 @@ static void store_full_add(struct out *o, const struct apim *m)
 		sample_add(o, counters_overflow_store(m), NULL);
 }
 
+static void shared_counters_add(struct out *o, const struct apim *m)
+{
+	uint64_t n;
+
+	if (counters_count_shared(m, &n))
+		sample_add(o, n, NULL);
+}
+
 static bool operation_was_called(const union series *series)
 {
 	for (size_t i = 0; i < STATUS_CLASSES; i++)
@@ -387,6 +395,8 @@ static const struct family {
 		.help = "1 if the last exchange of quota counts with the bus has succeeded, or none is needed." },
 	{ "gateway_quota_store_full", store_full_add,
 		.help = "1 if the bus has no room for some quota counts, which only the pods then have." },
+	{ "gateway_quota_shared_counters", shared_counters_add,
+		.help = "The namespace's stored counters of plans with countTogether." },
 	{ "gateway_requests_total", requests_add,
 		.help = "Requests by operation and status class. Label api is absent if no operation matched.",
 		.is_always_declared = true },

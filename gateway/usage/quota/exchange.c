@@ -165,25 +165,32 @@ bool quota_exchange_run(struct quota_exchange *x, struct bus *bus, struct err *e
 	return false;
 }
 
+/* Returns the end of a message that names the log, unless it is that of the gateway's only API. */
+static const char *log_label(struct arena *a, const struct quota_log *log)
+{
+	if (log->id == WINDOW_PLANS_LOG_ID)
+		return ", for plans with countTogether";
+	if (log->id == 0)
+		return "";
+	return arena_printf(a, ", member: %.*s", (int)strcspn(log->name, "."), log->name);
+}
+
 static void outcome_log(struct quota_exchange *x, const struct err *failure)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *name = x->log->name;
-	const char *member =
-		x->log->id == 0 ? ""
-				: arena_printf(a, ", member: %.*s", (int)strcspn(name, "."), name);
+	const char *label = log_label(a, x->log);
 
 	if (failure && !x->has_logged_failure)
 		(void)fprintf(stderr, "gateway-quotas: cannot store counts, will retry: %s%s\n",
-			failure->msg, member);
+			failure->msg, label);
 	if (!failure && x->has_logged_failure)
-		(void)fprintf(stderr, "gateway-quotas: counts are stored again%s\n", member);
+		(void)fprintf(stderr, "gateway-quotas: counts are stored again%s\n", label);
 	x->has_logged_failure = failure != NULL;
 	if (!failure && x->log->is_full && now_s() - x->warned_s >= WARNING_INTERVAL_S) {
 		x->warned_s = now_s();
 		(void)fprintf(stderr,
 			"gateway-quotas: the store is full: counters beyond %d are kept only in the pods%s\n",
-			LEDGER_MAX_COUNTERS, member);
+			LEDGER_MAX_COUNTERS, label);
 	}
 }
 
@@ -194,6 +201,7 @@ void quota_exchange_finish(struct quota_exchange *x, const struct err *failure)
 	x->log->is_tried = true;
 	x->log->is_stored = !failure;
 	x->log->is_full = ledger_has_overflowed(x->ledger) || is_bus_full;
+	x->log->n_counters = (unsigned int)ledger_counters(x->ledger);
 	outcome_log(x, failure);
 	if (!failure)
 		x->n_due--;

@@ -1,4 +1,4 @@
-/* Keeps one API's quota counters in step with its log on the bus. An exchange reads the other pods'
+/* Keeps quota counters in step with their log on the bus. An exchange reads the other pods'
  * new batches from that log, and appends this pod's counts.
  *
  * A write can fail although the bus has stored it. Its calls then count as unsaved, and the pod
@@ -11,9 +11,13 @@
 #include "lib/bus/bus.h"
 #include "lib/bus/topology.h"
 
+enum {
+	QUOTA_SUBJECT_BYTES = sizeof(BUS_QUOTA_PREFIX) + QUOTA_LOG_NAME_BYTES,
+};
+
 struct quota_exchange {
 	struct quota_log *log;
-	char subject[sizeof(BUS_QUOTA_PREFIX) + QUOTA_LOG_NAME_BYTES];
+	char subject[QUOTA_SUBJECT_BYTES];
 	struct ledger *ledger;	 /* the local copy of the log */
 	unsigned int session;	 /* the bus session in which the log was read; 0 forces a reread */
 	int64_t sequence;	 /* of the last batch */

@@ -446,6 +446,11 @@ void ledger_redo(struct ledger *l)
 	l->counters.unlock(l->counters.arg);
 }
 
+size_t ledger_counters(const struct ledger *l)
+{
+	return l->n_live - l->n_addresses;
+}
+
 bool ledger_has_overflowed(struct ledger *l)
 {
 	const bool has_overflowed = l->has_overflowed;

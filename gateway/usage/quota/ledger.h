@@ -1,9 +1,10 @@
 /* Synchronises a pod's counters with the stored quotas of its API. It does no I/O.
  *
- * The store is a log of batches, to which all pods of the API append. A batch contains the totals
- * that changed. A pod can append only directly after the last batch that it has read, so it can
- * safely add its own calls to a total. The bus keeps only the last BUS_QUOTA_BATCHES, so each new
- * batch repeats the totals that would be lost with the oldest batch.
+ * The store is a log of batches, to which all pods of the API append. All gateways of a namespace
+ * append to one further log, that of the plans with countTogether. A batch contains the totals that
+ * changed. A pod can append only directly after the last batch that it has read, so it can safely
+ * add its own calls to a total. The bus keeps only the last BUS_QUOTA_BATCHES, so each new batch
+ * repeats the totals that would be lost with the oldest batch.
  *
  * When the log is full, the counters of IP addresses are evicted to make room for others: they are
  * no longer repeated.
@@ -59,6 +60,9 @@ bool ledger_can_redo(struct ledger *l);
 
 /* Marks the calls of the reverted batch as saved, because the bus has stored it after all. */
 void ledger_redo(struct ledger *l);
+
+/* Returns the number of running counters in the log, without those of IP addresses. */
+size_t ledger_counters(const struct ledger *l);
 
 /* Returns whether a counter has not fit into the log since the last call. */
 bool ledger_has_overflowed(struct ledger *l);

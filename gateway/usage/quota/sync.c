@@ -17,6 +17,8 @@
 #include "lib/base/str.h"
 #include "lib/bus/serve.h"
 
+#define ALL_LOGS BUS_QUOTA_PREFIX ">"
+
 enum {
 	TICK_MS = 1000,
 	/* The exchanges of a log are spaced out because the writes of all gateways go to the NATS
@@ -32,6 +34,8 @@ struct sync {
 	struct bus *bus;			      /* NULL until it is opened */
 	struct quota_exchange *exchanges[QUOTA_LOGS]; /* by slot; NULL for a free one */
 	size_t n_slots;
+	size_t n_exchanges;
+	char watched[QUOTA_SUBJECT_BYTES]; /* the subject whose writes the connection receives */
 
 	/* Once the bus has failed, the other logs of that tick do not wait for it again. */
 	bool is_bus_down;
@@ -82,16 +86,6 @@ static bool login_check(const struct sync *s, struct quota_exchange *x, struct e
 		"%s has no password for the bus: check that bus-access runs", s->folder);
 }
 
-static bool bus_ensure(struct sync *s, const struct quota_exchange *x, struct err *err)
-{
-	/* Members come and go, so a shared gateway watches the writes of its whole namespace. */
-	const char *watched = x->log->id == 0 ? x->subject : BUS_QUOTA_PREFIX ">";
-
-	if (!s->bus)
-		s->bus = login_open(s->url, s->folder, watched, err);
-	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
-}
-
 static void bus_close(struct sync *s)
 {
 	bus_free(s->bus);
@@ -99,6 +93,20 @@ static void bus_close(struct sync *s)
 	for (size_t i = 0; i < s->n_slots; i++)
 		if (s->exchanges[i])
 			s->exchanges[i]->session = 0;
+}
+
+/* A pod with one log watches only its writes. A second log reopens the connection, which then
+ * watches those of the whole namespace. */
+static bool bus_ensure(struct sync *s, const struct quota_exchange *x, struct err *err)
+{
+	if (s->bus && !str_eq(s->watched, x->subject) && !str_eq(s->watched, ALL_LOGS))
+		bus_close(s);
+	if (!s->bus) {
+		(void)snprintf(s->watched, sizeof(s->watched), "%s",
+			s->n_exchanges == 1 ? x->subject : ALL_LOGS);
+		s->bus = login_open(s->url, s->folder, s->watched, err);
+	}
+	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
 }
 
 /* ---- the logs ---- */
@@ -118,8 +126,10 @@ static void changes_take(struct sync *s)
 
 		if (str_empty(log->name))
 			continue;
-		if (!x)
+		if (!x) {
 			x = s->exchanges[i] = quota_exchange_new(m, log);
+			s->n_exchanges++;
+		}
 		if (x->n_due == 0 && (log->is_changed || m->has_inherited || session == 0 ||
 					     x->session != session))
 			x->n_due = 1;
@@ -158,12 +168,9 @@ static void log_sync(struct sync *s, struct quota_exchange *x)
 	quota_exchange_finish(x, ok ? NULL : err);
 }
 
-/* Frees the logs that nginx no longer wants, once their counts are saved. Returns the number of
- * logs that remain. */
-static size_t logs_sweep(struct sync *s)
+/* Frees the logs that nginx no longer wants, once their counts are saved. */
+static void logs_sweep(struct sync *s)
 {
-	size_t n_left = 0;
-
 	counter_memory_lock(s->memory);
 	for (size_t i = 0; i < s->n_slots; i++) {
 		struct quota_exchange *x = s->exchanges[i];
@@ -172,11 +179,10 @@ static size_t logs_sweep(struct sync *s)
 			memset(x->log, 0, sizeof(*x->log));
 			quota_exchange_free(x);
 			s->exchanges[i] = NULL;
+			s->n_exchanges--;
 		}
-		n_left += s->exchanges[i] != NULL;
 	}
 	counter_memory_unlock(s->memory);
-	return n_left;
 }
 
 static void sync_tick(struct sync *s, bool is_last)
@@ -192,8 +198,9 @@ static void sync_tick(struct sync *s, bool is_last)
 		if (x && x->n_due > 0 && (is_last || x->next_ms <= now_ms))
 			log_sync(s, x);
 	}
+	logs_sweep(s);
 	/* After a refusal, the login is read again, since it may have changed. */
-	if (logs_sweep(s) == 0 || (s->bus && bus_is_refused(s->bus)))
+	if (s->n_exchanges == 0 || (s->bus && bus_is_refused(s->bus)))
 		bus_close(s);
 }
 

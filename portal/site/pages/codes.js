@@ -32,6 +32,7 @@ const FAULTS = {
 		403,
 		'The API does not accept calls from your address. Call from an allowed network, or ask the publisher.',
 	],
+	900807: [429, 'Your calls came too fast. Wait, then send them more slowly.'],
 	900809: [500, 'A rate limit of the API is not defined. Tell the publisher.'],
 	900900: [
 		500,

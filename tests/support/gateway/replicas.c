@@ -55,19 +55,23 @@ void net_start(size_t i)
 		net.n = i + 1;
 }
 
-void net_list(void)
+static void replica_list(struct replica *r)
 {
 	unsigned char addresses[NET_MOST][ADDRESS_BYTES];
 	size_t n = 0;
 
 	for (size_t i = 0; i < net.n; i++)
-		if (net.at[i].is_up || net.at[i].is_cached)
+		if (net.at[i].gateway == r->gateway && (net.at[i].is_up || net.at[i].is_cached))
 			memcpy(addresses[n++], net.at[i].address, ADDRESS_BYTES);
+	assert_true(share_list(&r->share, (const unsigned char(*)[ADDRESS_BYTES])addresses, n));
+}
+
+void net_list(void)
+{
 	for (size_t i = 0; i < net.n; i++) {
 		net.at[i].share.now_ms = net.now_ms + net.at[i].ahead_ms;
 		if (net.at[i].is_up)
-			assert_true(share_list(&net.at[i].share,
-				(const unsigned char(*)[ADDRESS_BYTES])addresses, n));
+			replica_list(&net.at[i]);
 	}
 }
 

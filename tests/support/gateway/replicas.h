@@ -10,13 +10,14 @@
 #include "gateway/core/replica/share.h"
 
 enum {
-	NET_MOST = 6,
+	NET_MOST = 9,
 	NET_WIRE = 4096,
 };
 
 struct replica {
 	struct share share;
 	unsigned char address[ADDRESS_BYTES];
+	size_t gateway; /* DNS lists only the replicas of the same one */
 	bool is_up;
 	bool is_cut;	  /* from all others */
 	bool is_frozen;	  /* does nothing; what comes waits */
