@@ -52,7 +52,8 @@ static const struct contract_assertion *backend_jwt(const struct inputs *in)
 }
 
 /* Returns in->policies for the stage. An API without `cost` gets the namespace's plans without
- * their cost, so that a limit on cost changes neither its stage nor its counters. */
+ * their cost, so that a limit on cost changes neither its stage nor its counters. A plan with
+ * countTogether keeps its cost, because that is part of the key which all APIs share. */
 static const struct policies *limits_of_stage(const struct inputs *in)
 {
 	struct policies *all;
@@ -63,7 +64,7 @@ static const struct policies *limits_of_stage(const struct inputs *in)
 	*all = policies_copy(in->arena, in->policies);
 	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
 		vec_foreach (struct policy *, p, &all->lists[list])
-			if (list != POLICY_RESOURCE)
+			if (list != POLICY_RESOURCE && p->counting != POLICY_COUNTS_TOGETHER)
 				p->cost = 0;
 	return all;
 }

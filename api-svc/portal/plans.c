@@ -105,7 +105,9 @@ static void plan_check_cost(struct inputs *in, const char *name)
 {
 	const struct policy *p = policies_get(in->policies, POLICY_SUBSCRIPTION, name);
 
-	if (p && p->cost > 0 && in->scan.n_with_cost < in->scan.n_documents)
+	/* The other APIs that share a plan may be the ones that have a cost. */
+	if (p && p->cost > 0 && p->counting != POLICY_COUNTS_TOGETHER &&
+		in->scan.n_with_cost < in->scan.n_documents)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_POLICY,
 			"spec.portal.plans: plan \"%.253s\" limits cost, which this API does not measure; set spec.cost to {format: llm} or {header: NAME}, or remove the plan",
 			name);

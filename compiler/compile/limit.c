@@ -81,6 +81,19 @@ static struct limit_override *overrides_of(struct arena *a, const struct policy 
 	return all;
 }
 
+static struct limit *burst_compile(struct arena *a, const struct policy *burst)
+{
+	if (!burst)
+		return NULL;
+	struct limit *l = arena_alloc(a, sizeof(*l));
+
+	*l = (struct limit){ .name = burst->name,
+		.count = burst->count,
+		.unit_s = policy_unit_s(burst),
+		.units = burst->unit_time };
+	return l;
+}
+
 static void add(struct arena *a, struct limits *l, enum policy_list list, const struct policy *p)
 {
 	l->lists[list][l->n[list]++] = (struct limit){
@@ -103,6 +116,7 @@ static void add(struct arena *a, struct limits *l, enum policy_list list, const 
 		.per_name = p->per == POLICY_PER_HEADER ? str_lower(a, p->per_name) : p->per_name,
 		.overrides = overrides_of(a, p),
 		.n_overrides = p->n_overrides,
+		.burst = burst_compile(a, p->burst),
 	};
 }
 

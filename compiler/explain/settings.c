@@ -13,20 +13,25 @@
 
 /* Describes a rate limit, such as "gold, 100 a minute by address". Returns only the name if the
  * limit's values are unknown. */
+static const char *period_text(struct arena *a, const struct policy *p)
+{
+	const char *unit = str_eq(p->time_unit, "min")	 ? "minute"
+			   : str_eq(p->time_unit, "sec") ? "second"
+							 : p->time_unit;
+
+	return p->unit_time == 1 ? arena_printf(a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
+				 : arena_printf(a, "in %lld %ss", (long long)p->unit_time, unit);
+}
+
 static const char *limit_text(const struct line_writer *w, enum policy_list list, const char *name)
 {
 	const struct policy *p = policies_get(w->subject->limits, list, name);
-	const char *text, *unit;
+	const char *text;
 
 	name = object_name(name);
 	if (!p)
 		return name;
-	unit = str_eq(p->time_unit, "min")   ? "minute"
-	       : str_eq(p->time_unit, "sec") ? "second"
-					     : p->time_unit;
-	text = p->unit_time == 1
-		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
-		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
+	text = period_text(w->a, p);
 	if (p->cost > 0)
 		text = arena_printf(w->a, "calls or a cost of %lld %s", (long long)p->cost, text);
 	/* An open operation has no token with claims, so its calls are counted by address. */
@@ -34,6 +39,9 @@ static const char *limit_text(const struct line_writer *w, enum policy_list list
 		text = text_join(w->a, text, " by ", "address");
 	else if (p->per != POLICY_PER_NOTHING)
 		text = text_join(w->a, text, " by ", p->per_name ? p->per_name : "address");
+	if (p->burst)
+		text = arena_printf(w->a, "%s and %lld %s", text, (long long)p->burst->count,
+			period_text(w->a, p->burst));
 	return arena_printf(w->a, "%s, %lld %s%s%s", name, (long long)p->count, text,
 		p->header || p->claim || p->address_first || p->n_overrides > 0
 			? ", with conditions"

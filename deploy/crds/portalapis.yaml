@@ -94,6 +94,13 @@ spec:
                           bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
                           cost: {type: integer, format: int64, description: The cost allowed per period.}
                           soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
+                          shared: {type: boolean, description: An application has one counter for all APIs of the namespace.}
+                          burst:
+                            type: object
+                            description: A second limit with a short period, which each API counts separately.
+                            properties:
+                              count: {type: integer, format: int64, description: The number of calls allowed per period.}
+                              seconds: {type: integer, format: int64, description: The length of the period.}
                 tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Keywords for the portal's search.}
                 security:
                   type: array

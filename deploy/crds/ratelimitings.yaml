@@ -76,6 +76,25 @@ spec:
                       format: int64
                       minimum: 1
                       description: The number of calls allowed per period.
+                burst:
+                  type: object
+                  description: A second limit for each caller and API, with a period below an hour. Requires type subscription.
+                  required: [limit, timeUnit]
+                  properties:
+                    limit:
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      description: The number of calls allowed in the burst's period.
+                    timeUnit:
+                      type: string
+                      pattern: (?i)^(sec|min)$
+                      description: The unit of the burst's period, sec or min.
+                    unitTime:
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      description: The length of the burst's period, as a multiple of its timeUnit. Defaults to 1.
                 per:
                   type: object
                   description: >-
@@ -121,8 +140,8 @@ spec:
                 countTogether:
                   type: boolean
                   description: >-
-                    Whether all routes and operations of a document that name this limit in rateLimits share one counter.
-                    Requires type advance. Defaults to false, which gives each its own counter.
+                    With type advance, the routes and operations of a document that name this limit share one counter. With
+                    type subscription, each caller has one counter for all APIs of the namespace. Defaults to false.
                 stopOnQuotaReach:
                   type: boolean
                   description: Whether calls over the limit are refused. If false, they are only counted. Defaults to true.

@@ -40,13 +40,14 @@ struct limit_pair {
 	struct reader *r;
 	const struct policy *old;
 	const struct policy *fresh;
+	bool is_plan;
 };
 
 /* Warns if an amount allows a smaller burst or a lower rate than before. 0 means no limit. */
 static void amounts_compare(const struct limit_pair *l, const char *what, int64_t was, int64_t now)
 {
-	const int64_t old_s = l->old->unit_time * policy_unit_s(l->old);
-	const int64_t fresh_s = l->fresh->unit_time * policy_unit_s(l->fresh);
+	const int64_t old_s = policy_period_s(l->old);
+	const int64_t fresh_s = policy_period_s(l->fresh);
 	const bool was_unlimited = was == 0 || l->old->over_quota;
 	const bool is_slower = (double)now * (double)old_s < (double)was * (double)fresh_s;
 
@@ -99,14 +100,28 @@ static void counting_compare(const struct limit_pair *l)
 
 	if (is_together && !was_together)
 		reader_warn(l->r, "LimitLowered", p,
-			"is true now, so the routes and operations that name the limit share one counter; check that they stay below the limit together");
+			"is true now, so %s share one counter; check that they stay below the limit together",
+			l->is_plan ? "a caller's calls to all APIs"
+				   : "the routes and operations that name the limit");
 	if (was_together && !is_together)
 		reader_warn(l->r, "BehaviorChanged", p,
-			"is no longer true, so each route and operation admits the whole limit; check that the backend can take that");
+			"is no longer true, so each %s admits the whole limit; check that the backend can take that",
+			l->is_plan ? "API" : "route and operation");
+}
+
+static void bursts_compare(const struct limit_pair *l)
+{
+	static const struct policy none;
+	const struct limit_pair bursts = { l->r, l->old->burst ? l->old->burst : &none,
+		l->fresh->burst, l->is_plan };
+
+	amounts_compare(&bursts, "spec.burst", bursts.old->count, bursts.fresh->count);
 }
 
 static void limit_compare(const struct limit_pair *l)
 {
+	if (l->fresh && l->fresh->burst)
+		bursts_compare(l);
 	if (!l->fresh || l->fresh->over_quota)
 		return;
 	amounts_compare(l, "calls", l->old->count, l->fresh->count);
@@ -132,8 +147,9 @@ static void limits_compare(struct reader *r, const struct inputs *old, const str
 		vec_foreach (const struct policy *, p, &before.lists[list])
 			if (list != POLICY_RESOURCE ||
 				toolkit_names_contain(&fresh->scan.tiers, p->name))
-				limit_compare(&(struct limit_pair){
-					r, p, policies_get(&after, list, p->name) });
+				limit_compare(&(struct limit_pair){ r, p,
+					policies_get(&after, list, p->name),
+					list == POLICY_SUBSCRIPTION });
 }
 
 void lockouts_warn(struct arena *a, const struct version *old, const struct version *fresh,

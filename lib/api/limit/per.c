@@ -126,6 +126,20 @@ static void overrides_read(
 	}
 }
 
+/* Checks that the APIs of a namespace can share the counters of a plan. */
+static void shared_plan_check(struct findings *f, const char *path, const struct policy *p)
+{
+	if (str_eq_nocase(p->name, POLICY_DEFAULT) ||
+		str_eq_nocase(p->name, POLICY_UNAUTHENTICATED))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"is not allowed for \"%s\", which limits the callers without a plan in each API; remove countTogether",
+			p->name);
+	else if (p->time_unit && policy_period_s(p) < POLICY_QUOTA_S)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"needs a period of an hour or more in a plan, but the period is %lld %s; lengthen it, and use burst for the short limit",
+			(long long)p->unit_time, p->time_unit);
+}
+
 static void counting_read(struct findings *f, const char *path, const struct json *from,
 	enum policy_list list, struct policy *ret)
 {
@@ -134,9 +148,12 @@ static void counting_read(struct findings *f, const char *path, const struct jso
 
 	fields_read(f, path, from, &field, 1, &is_together);
 	ret->counting = is_together ? POLICY_COUNTS_TOGETHER : POLICY_COUNTS_APART;
-	if (is_together && (list == POLICY_APPLICATION || list == POLICY_SUBSCRIPTION))
-		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "countTogether"),
-			"needs type advance, because the other types count all operations together already; change the type, or remove countTogether");
+	path = field_path(f, path, "countTogether");
+	if (is_together && list == POLICY_SUBSCRIPTION)
+		shared_plan_check(f, path, ret);
+	if (is_together && list == POLICY_APPLICATION)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"needs type advance or subscription; change the type, or remove countTogether");
 }
 
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,

@@ -11,7 +11,8 @@
 #include "lib/api/limit/policy.h"
 
 /* Reads the members above from an object. `list` is the type of the policy, which
- * decides whether they are allowed. Pass POLICY_LISTS if the type is unknown. */
+ * decides whether they are allowed. Pass POLICY_LISTS if the type is unknown. The policy must have
+ * its name and period. */
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,
 	struct policy *ret);
 

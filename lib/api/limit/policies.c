@@ -2,6 +2,7 @@
 
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
+#include "lib/api/limit/burst.h"
 #include "lib/api/limit/conditions.h"
 #include "lib/api/limit/per.h"
 #include "lib/api/object.h"
@@ -39,38 +40,9 @@ static const struct default_policy {
 	{ POLICY_SUBSCRIPTION, POLICY_DEFAULT, 500 },
 };
 
-static const struct unit {
-	const char *name;
-	int64_t seconds;
-} units[] = {
-	{ "sec", 1 },
-	{ "min", 60 },
-	{ "hour", 3600 },
-	{ "day", 86400 },
-	{ "week", 7 * 86400 },
-	{ "month", 30 * 86400 },
-	{ "year", 365 * 86400 },
-};
-
 const char *policy_list_key(enum policy_list list)
 {
 	return list < POLICY_LISTS ? list_keys[list] : "";
-}
-
-const char *policy_time_unit(const char *text)
-{
-	for (size_t i = 0; i < ARRAY_LEN(units); i++)
-		if (text && str_eq_nocase(text, units[i].name))
-			return units[i].name;
-	return NULL;
-}
-
-int64_t policy_unit_s(const struct policy *p)
-{
-	for (size_t i = 0; i < ARRAY_LEN(units); i++)
-		if (str_eq(p->time_unit, units[i].name))
-			return units[i].seconds;
-	return 0;
 }
 
 struct json *policy_limit_json(struct arena *a, const struct policy *p)
@@ -79,8 +51,7 @@ struct json *policy_limit_json(struct arena *a, const struct policy *p)
 
 	if (!p)
 		return NULL;
-	limit = json_format(
-		a, "{'count':%l,'seconds':%l}", p->count, policy_unit_s(p) * p->unit_time);
+	limit = json_format(a, "{'count':%l,'seconds':%l}", p->count, policy_period_s(p));
 	if (str_eq(p->time_unit, "month"))
 		json_set_int(a, limit, "months", p->unit_time);
 	if (str_eq(p->time_unit, "year"))
@@ -91,6 +62,12 @@ struct json *policy_limit_json(struct arena *a, const struct policy *p)
 		json_set_int(a, limit, "cost", p->cost);
 	if (p->over_quota)
 		json_set_bool(a, limit, "soft", true);
+	if (p->counting == POLICY_COUNTS_TOGETHER)
+		json_set_bool(a, limit, "shared", true);
+	if (p->burst)
+		json_set(a, limit, "burst",
+			json_format(a, "{'count':%l,'seconds':%l}", p->burst->count,
+				policy_period_s(p->burst)));
 	return limit;
 }
 
@@ -167,6 +144,7 @@ static void write_policy(struct arena *a, struct str *s, const struct policy *p)
 		str_add(s, "      stopOnQuota: false\n");
 	conditions_put(a, p, more);
 	per_put(a, p, more);
+	burst_put(a, p, more);
 	json_foreach (v, more)
 		str_addf(s, "      %s: %s\n", json_key(v), json_text(a, v));
 }
@@ -202,6 +180,7 @@ struct json *policies_json(struct arena *a, const struct policies *p)
 				json_set_bool(a, o, "stopOnQuota", false);
 			conditions_put(a, policy, o);
 			per_put(a, policy, o);
+			burst_put(a, policy, o);
 			json_add(list, item);
 		}
 		json_set(a, root, list_keys[l], list);
@@ -251,6 +230,7 @@ static void read_policy(struct arena *a, const struct json *item, const char *pa
 		.over_quota = !w.stop };
 	conditions_read(f, path, only, &p);
 	per_read(f, path, only, list, &p);
+	burst_read(f, path, only, list, &p);
 	policies_put(a, ret, list, &p);
 }
 

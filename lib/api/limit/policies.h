@@ -28,11 +28,6 @@ struct json;
 /* That annotation, parsed; NULL if the ConfigMap has none. */
 const struct json *policies_alias_holders(struct arena *a, const struct json *config_map);
 
-/* Subscription policies of those who name none: tokens without a subscription, and addresses that
- * call open operations. */
-#define POLICY_DEFAULT "Default"
-#define POLICY_UNAUTHENTICATED "Unauthenticated"
-
 /* A zeroed struct is empty. Only policies_put adds to it. */
 struct policies {
 	struct vec lists[POLICY_LISTS];	  /* struct policy *, each name once per list */
@@ -41,13 +36,8 @@ struct policies {
 
 const char *policy_list_key(enum policy_list list); /* "resourcePolicies", … */
 
-/* NULL when it is no unit. Lower case, without regard to the case of text. */
-const char *policy_time_unit(const char *text);
-
-/* Seconds of one unit; a month has 30 days, a year 365. 0 when p is not valid. */
-int64_t policy_unit_s(const struct policy *p);
-
-/* {count, seconds, bytes, cost, soft}, as a plan of a PortalAPI has it. Returns NULL for NULL. */
+/* {count, seconds, bytes, cost, soft, shared, burst}, as a plan of a PortalAPI has it. Returns NULL
+ * for NULL. */
 struct json *policy_limit_json(struct arena *a, const struct policy *p);
 
 /* Copies the policies, but not their strings. */

@@ -8,6 +8,15 @@
 /* The store of quotas holds amounts below 2^48. */
 #define POLICY_MAX_COST INT64_C(100000000000000)
 
+/* Subscription policies of those who name none: tokens without a subscription, and addresses that
+ * call open operations. */
+#define POLICY_DEFAULT "Default"
+#define POLICY_UNAUTHENTICATED "Unauthenticated"
+
+enum {
+	POLICY_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
+};
+
 enum policy_list {
 	POLICY_RESOURCE,     /* limits an operation (type: advance) */
 	POLICY_APPLICATION,  /* limits an application */
@@ -22,7 +31,8 @@ enum policy_per {
 	POLICY_PER_ADDRESS,
 };
 
-/* The field countTogether: whether the operations that list a limit share its counters. */
+/* The field countTogether: whether the operations that list a limit share its counters, or for a
+ * plan, whether all APIs of the namespace do. */
 enum policy_counting {
 	POLICY_COUNTING_UNSET, /* counts apart, but the author may not expect that */
 	POLICY_COUNTS_APART,
@@ -60,6 +70,18 @@ struct policy {
 	size_t n_overrides;
 
 	enum policy_counting counting;
+
+	/* A plan's second window (lib/api/limit/burst.h), or NULL. It has only a count and a
+	 * period. */
+	const struct policy *burst;
 };
+
+/* NULL when it is no unit. Lower case, without regard to the case of text. */
+const char *policy_time_unit(const char *text);
+
+/* Seconds of one unit; a month has 30 days, a year 365. 0 when p is not valid. */
+int64_t policy_unit_s(const struct policy *p);
+
+int64_t policy_period_s(const struct policy *p);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
+#include "lib/api/limit/burst.h"
 #include "lib/api/limit/conditions.h"
 #include "lib/api/limit/per.h"
 #include "lib/api/object.h"
@@ -26,6 +27,7 @@ const struct spec_field rate_limiting_fields[] = {
 	SPEC_FIELD("unitTime", unit_time, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX),
 	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("requestCount.limit", count, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
+	SPEC_GROUP("burst.", EFFECT_IN_PLACE, TENANTS_ALLOWED, burst_fields),
 	SPEC_GROUP("per.", EFFECT_IN_PLACE, TENANTS_ALLOWED, per_fields),
 	SPEC_GROUP("overrides[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, override_fields),
 	SPEC_FIELD("countTogether", is_together, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_BOOL, FIELD_BY_HAND),
@@ -111,6 +113,7 @@ void rate_limiting_decode(
 			w.time_unit);
 	conditions_read(f, "spec", spec, &ret->policy);
 	per_read(f, "spec", spec, ret->list, &ret->policy);
+	burst_read(f, "spec", spec, ret->list, &ret->policy);
 }
 
 char *rate_limiting_alias(struct arena *a, const char *name)

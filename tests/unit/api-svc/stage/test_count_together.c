@@ -32,7 +32,7 @@ static void an_invalid_value_is_named(void **state UNUSED)
 	limit_put(s, "advance", "'yes'");
 	served_says(s, "ResolvedRefs", "spec.countTogether is");
 	limit_put(s, "subscription", "true");
-	served_says(s, "ResolvedRefs", "spec.countTogether needs type advance");
+	served_says(s, "ResolvedRefs", "spec.countTogether needs a period of an hour");
 }
 
 int main(void)
