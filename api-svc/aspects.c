@@ -59,6 +59,7 @@
 #include "api-svc/status/issuer_keys.h"
 #include "api-svc/status/pending_keys.h"
 #include "api-svc/status/policy_status.h"
+#include "api-svc/status/shared_plans.h"
 #include "api-svc/validate/configuration.h"
 #include "api-svc/validate/isolation.h"
 #include "api-svc/validate/member.h"
@@ -118,6 +119,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .read = served_securities_read, .need = deny_lists_need, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = plans_read, .need = plans_need },
+	{ OF_API, .need = shared_plans_need, .check = shared_plans_check },
 	{ OF_API, .read = scopes_read },
 	{ OF_API, .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
 	{ OF_ALL, .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,

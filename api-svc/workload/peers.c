@@ -20,8 +20,6 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* Of all pods of a namespace that share a limit with others. */
-#define LABEL_REPLICA "apim.wso2.com/replica"
 #define ANNOTATION_REPLICAS "apim.wso2.com/replicas" /* another key rolls the pods */
 
 enum {

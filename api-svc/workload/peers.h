@@ -19,6 +19,9 @@ struct needs;
 struct plan;
 struct pod;
 
+/* Of all pods of a namespace that share a limit with others. */
+#define LABEL_REPLICA "apim.wso2.com/replica"
+
 void peers_need(const struct inputs *in, struct needs *n);
 
 /* With an installation's secret that is none, nothing is shared: a finding of the configuration.

@@ -38,6 +38,9 @@ static const struct condition_rule api[] = {
 	  .failed_status = "True", .title = "warnings" },
 	{ COND_BASE_PATH_NESTED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_NO_ALERT, .failed_status = "True", .title = "nested" },
+	/* No SHOW_WARNING, because the cause lies outside of the API, and must not fail its rollout. */
+	{ COND_SHARED_PLANS_AT_RISK, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
+	  .failed_status = "True", .title = "plans" },
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True",
 	  .title = "insecure" },
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,

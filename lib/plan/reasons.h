@@ -23,6 +23,7 @@
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
 #define COND_BACKEND_UNAVAILABLE "BackendUnavailable" /* True or absent */
+#define COND_SHARED_PLANS_AT_RISK "SharedPlansAtRisk" /* True or absent */
 #define COND_BASE_PATH_NESTED "BasePathNested"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
@@ -142,6 +143,9 @@
 #define REASON_DOCUMENT_TOO_LARGE "DocumentTooLarge" /* an event: for the portal */
 #define REASON_NO_METRICS "NoMetrics"		     /* AutoscalerInactive */
 #define REASON_NO_READY_PODS "NoReadyPods"	     /* BackendUnavailable */
+#define REASON_COUNTS_ALONE "CountsAlone"	     /* SharedPlansAtRisk, as are the next two */
+#define REASON_TOO_MANY_PODS "TooManyPods"
+#define REASON_TOO_MANY_COUNTERS "TooManyCounters"
 
 /* Labels and annotations on everything we make. */
 #define LABEL_MANAGED_BY "app.kubernetes.io/managed-by"
