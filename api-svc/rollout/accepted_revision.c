@@ -44,7 +44,7 @@ static const struct json *settings_without_rules(struct arena *a, const struct j
 	return copy;
 }
 
-static bool stage_has_revision(const struct inputs *in, struct stage stage)
+static bool stage_has_revision(const struct inputs *in, struct stage stage, bool is_switching)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct toolkit_inputs wanted = build_inputs(in);
@@ -52,7 +52,7 @@ static bool stage_has_revision(const struct inputs *in, struct stage stage)
 	const struct json *stored = own_settings_of_stage(a, stage.text);
 	struct err ignored;
 
-	if (stored && history_is_switching(in))
+	if (stored && is_switching)
 		return json_equal(
 			settings_without_rules(a, stored), settings_without_rules(a, own));
 	if (!stored || !json_equal(stored, own))
@@ -67,16 +67,17 @@ static bool stage_has_revision(const struct inputs *in, struct stage stage)
 static bool gateway_has_revision(const struct inputs *in)
 {
 	const struct vec names = stage_secret_names(in);
+	const bool is_switching = history_is_switching(in);
 
 	vec_foreach (const char *, name, &names) {
 		const struct json *secret = world_get(in->world, KIND_SECRET, in->ns, name);
 		const struct json *data = json_get(secret, "data");
 
-		if (stage_has_revision(in, stage_of_data(in->arena, data, false)) ||
-			stage_has_revision(in, stage_of_data(in->arena, data, true)))
+		if (stage_has_revision(in, stage_of_data(in->arena, data, false), is_switching) ||
+			stage_has_revision(in, stage_of_data(in->arena, data, true), is_switching))
 			return true;
 	}
-	return stage_has_revision(in, stage_of_template(in));
+	return stage_has_revision(in, stage_of_template(in), is_switching);
 }
 
 bool revision_is_accepted(const struct inputs *in)
