@@ -2,14 +2,9 @@
 
 #include <ctype.h>
 #include <stdarg.h>
-#include <stdio.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-
-enum {
-	MAX_MESSAGE_BYTES = 4096,
-};
 
 /* The diagnostics of one object are adjacent, so the search ends at another object's. */
 static bool diagnostic_is_known(const struct vec *list, const struct toolkit_diagnostic *d)
@@ -52,22 +47,18 @@ void review_add(
 
 void review_change(struct review *r, const char *fmt, ...)
 {
-	char message[MAX_MESSAGE_BYTES];
 	va_list ap;
 
 	va_start(ap, fmt);
-	(void)vsnprintf(message, sizeof(message), fmt, ap);
+	review_add(r, TOOLKIT_ERROR, "ChangedByUpgrade", arena_vprintf(r->arena, fmt, ap));
 	va_end(ap);
-	review_add(r, TOOLKIT_ERROR, "ChangedByUpgrade", message);
 }
 
 void review_possible_change(struct review *r, const char *fmt, ...)
 {
-	char message[MAX_MESSAGE_BYTES];
 	va_list ap;
 
 	va_start(ap, fmt);
-	(void)vsnprintf(message, sizeof(message), fmt, ap);
+	review_add(r, TOOLKIT_WARNING, "ChangedByUpgrade", arena_vprintf(r->arena, fmt, ap));
 	va_end(ap);
-	review_add(r, TOOLKIT_WARNING, "ChangedByUpgrade", message);
 }
