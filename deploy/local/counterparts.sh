@@ -156,6 +156,7 @@ install_from_pypi() { # FOLDER PACKAGE...
 }
 install_smtp() { install_from_pypi "$1" "$SMTP"; }
 install_moto() { install_from_pypi "$1" "${MOTO[@]}"; }
+npm_install() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$@"; } # FOLDER [PACKAGE...]
 install_from_npm() { # FOLDER PACKAGE SHA256 FILE...: only these files of the package, without their folders
 	local archive files=("${@:4}")
 	mkdir -p "$1"
@@ -171,8 +172,8 @@ install_markdown-it() {
 }
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
-install_eslint() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${ESLINT[@]}"; }
-install_jsonwebtoken() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "$JSONWEBTOKEN"; }
+install_eslint() { npm_install "$1" "${ESLINT[@]}"; }
+install_jsonwebtoken() { npm_install "$1" "$JSONWEBTOKEN"; }
 install_mkdocs() { install_from_pypi "$1" "${MKDOCS[@]}"; }
 install_test-libraries() { install_from_pypi "$1" -r "$TEST_LIBRARIES"; }
 install_schemathesis() { install_from_pypi "$1" "$SCHEMATHESIS"; }
@@ -216,12 +217,12 @@ install_actionlint() { install_from_conda "$1" "$ACTIONLINT" "$ACTIONLINT_SHA256
 install_clients() { # FOLDER
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
 	cp "${CLIENTS[1]}" "$1"
-	npm install --silent --no-audit --ignore-scripts --prefix "$1"
+	npm_install "$1"
 }
 install_frameworks() { # FOLDER
 	install_from_pypi "$1" -r "${FRAMEWORKS[0]}"
 	cp "${FRAMEWORKS[@]:1}" "$1"
-	npm install --silent --no-audit --ignore-scripts --prefix "$1"
+	npm_install "$1"
 	"$1/node_modules/.bin/tsc" --noCheck --target es2021 --module commonjs --experimentalDecorators --emitDecoratorMetadata "$1/pets.ts"
 }
 install_mux() { # FOLDER
@@ -235,10 +236,10 @@ install_llm() { # FOLDER
 }
 install_mcp() { # FOLDER
 	install_from_pypi "$1" "$MCP_PYTHON"
-	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
+	npm_install "$1" "${MCP_NODE[@]}"
 }
-install_socket-io() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"; }
-install_web-app() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${WEB_APP[@]}"; }
+install_socket-io() { npm_install "$1" "${SOCKET_IO[@]}"; }
+install_web-app() { npm_install "$1" "${WEB_APP[@]}"; }
 install_web-applications() { # FOLDER
 	program mvn maven
 	program javac default-jdk-headless
