@@ -14,6 +14,7 @@ enum {
 	SPAN_AT = 36,
 	FLAGS_AT = 53,
 	FLAG_SAMPLED = 1,
+	FLAG_RANDOM = 2,
 	MAX_TEXT = 8192, /* of one variable */
 };
 
@@ -57,6 +58,7 @@ bool trace_parse(struct span h, struct trace_parent *ret)
 		!read_hex(h.at + FLAGS_AT, &flags, 1, true))
 		return false;
 	ret->sampled = flags & FLAG_SAMPLED;
+	ret->is_random = flags & FLAG_RANDOM;
 	if (h.n == TRACE_PARENT_CHARS)
 		return true;
 	return version != 0 && h.at[TRACE_PARENT_CHARS] == '-';
@@ -75,6 +77,8 @@ static char *add_hex(char *at, const unsigned char *bytes, size_t n)
 
 void trace_format(const struct trace_parent *p, char to[TRACE_PARENT_CHARS + 1])
 {
+	const unsigned char flags =
+		(p->sampled ? FLAG_SAMPLED : 0) | (p->is_random ? FLAG_RANDOM : 0);
 	char *at = to;
 
 	*at++ = '0';
@@ -84,8 +88,7 @@ void trace_format(const struct trace_parent *p, char to[TRACE_PARENT_CHARS + 1])
 	*at++ = '-';
 	at = add_hex(at, p->span, TRACE_SPAN_BYTES);
 	*at++ = '-';
-	*at++ = '0';
-	*at++ = p->sampled ? '1' : '0';
+	at = add_hex(at, &flags, 1);
 	*at = '\0';
 }
 

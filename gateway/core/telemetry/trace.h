@@ -28,6 +28,7 @@ struct trace_parent {
 	unsigned char trace[TRACE_ID_BYTES];
 	unsigned char span[TRACE_SPAN_BYTES];
 	bool sampled;
+	bool is_random; /* the caller declares that the trace ID is random */
 };
 
 /* False: malformed, so that a new trace is begun. Later versions are read as far as they are like

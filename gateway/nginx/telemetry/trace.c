@@ -64,6 +64,7 @@ void trace_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 	if (t->has_parent) {
 		ngx_memcpy(t->server.trace, parent.trace, TRACE_ID_BYTES);
 		ngx_memcpy(t->parent, parent.span, TRACE_SPAN_BYTES);
+		t->server.is_random = parent.is_random;
 	} else {
 		fill_random(t->server.trace, TRACE_ID_BYTES);
 	}

@@ -99,6 +99,15 @@ def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(w
 
 
 @pytest.mark.story
+def the_flag_for_a_random_trace_id_is_passed_on_and_unknown_flags_are_not(world, _):
+    gateway = traced(world, world.backend).start()
+    for sent, expected in {"00": "00", "01": "01", "02": "02", "03": "03", "ff": "03"}.items():
+        seen = call(gateway, "/store/v1.0.0/files/flags", f"traceparent: 00-{TRACE}-{PARENT}-{sent}")
+        assert seen["traceparent"][0][-2:] == expected, seen
+    return gateway
+
+
+@pytest.mark.story
 def a_ratio_of_the_calls_is_recorded(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-ratio").start()
     gateway = traced(world, collector, OTEL_TRACES_SAMPLER="traceidratio", OTEL_TRACES_SAMPLER_ARG="0.5").start()

@@ -15,7 +15,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	trace_format(&p, text);
 	if (!trace_parse((struct span){ text, TRACE_PARENT_CHARS }, &again) ||
 		memcmp(p.trace, again.trace, sizeof(p.trace)) != 0 ||
-		memcmp(p.span, again.span, sizeof(p.span)) != 0 || p.sampled != again.sampled)
+		memcmp(p.span, again.span, sizeof(p.span)) != 0 || p.sampled != again.sampled ||
+		p.is_random != again.is_random)
 		abort();
 	return 0;
 }

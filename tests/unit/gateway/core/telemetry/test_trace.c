@@ -87,6 +87,8 @@ static void a_traceparent_is_read_and_written(void **state UNUSED)
 	assert_string_equal(text, "00-" TRACE "-" SPAN "-01");
 	assert_true(parses("00-" TRACE "-" SPAN "-fe", &p));
 	assert_false(p.sampled);
+	trace_format(&p, text);
+	assert_string_equal(text, "00-" TRACE "-" SPAN "-02");
 	assert_true(parses("01-" TRACE "-" SPAN "-01-more", &p));
 	assert_true(parses("cc-" TRACE "-" SPAN "-01", &p));
 }
