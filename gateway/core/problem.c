@@ -4,20 +4,18 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
-/* The status and detail of a backend's failure in a problem response (RFC 9457). The default error
- * format reports all of these failures with status 500. */
-static const struct backend_problem {
+/* The status of a backend's failure in a problem response (RFC 9457). The default error format
+ * reports all of these failures with status 500. */
+static const struct {
 	enum refusal_id refusal;
 	int status;
-	const char *detail; /* if NULL, the fault's description is used */
 } backend_problems[] = {
-	{ REFUSAL_BACKEND_NOT_RESOLVED, 502, NULL },
-	{ REFUSAL_BACKEND_FAILED, 502, NULL },
-	{ REFUSAL_RESPONSE_INVALID, 502, NULL },
-	{ REFUSAL_CIRCUIT_OPEN, 503,
-		"The back end has failed too often and is not called for now" },
-	{ REFUSAL_BACKEND_TIMEOUT, 504, NULL },
-	{ REFUSAL_ENDPOINT_TIMEOUT, 504, "Connection timed out" },
+	{ REFUSAL_BACKEND_NOT_RESOLVED, 502 },
+	{ REFUSAL_BACKEND_FAILED, 502 },
+	{ REFUSAL_RESPONSE_INVALID, 502 },
+	{ REFUSAL_CIRCUIT_OPEN, 503 },
+	{ REFUSAL_BACKEND_TIMEOUT, 504 },
+	{ REFUSAL_ENDPOINT_TIMEOUT, 504 },
 };
 
 /* Returns the status phrase, which the problem type "about:blank" requires as its title. */
@@ -56,14 +54,9 @@ void problem_convert(
 	 * description would mislead, so use the refusal's own reason. */
 	if (row->body)
 		detail = row->reason;
-	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++) {
-		const struct backend_problem *p = &backend_problems[i];
-
-		if (p->refusal == v->refusal) {
-			v->status = p->status;
-			detail = p->detail ? p->detail : detail;
-		}
-	}
+	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++)
+		if (backend_problems[i].refusal == v->refusal)
+			v->status = backend_problems[i].status;
 	struct json *body = json_format(a,
 		"{'type':'about:blank','title':%s,'status':%d,'detail':%s,'code':%d}",
 		status_phrase(v->status), v->status, detail, row->code);

@@ -204,6 +204,42 @@ bool compat_request_is_cut_by_shutdown(const ngx_http_request_t *r)
 	return ngx_exiting && c->error && !c->read->eof && !c->read->error && !c->write->error;
 }
 
+/* ---- the error log ---- */
+
+/* ngx_log_error_core passes the unused rest of its buffer. */
+struct span compat_log_message(const u_char *buf, size_t n)
+{
+	return (struct span){ (const char *)buf + n - NGX_MAX_ERROR_STR, NGX_MAX_ERROR_STR - n };
+}
+
+/* Returns the text behind the first occurrence of `mark`, or an empty span. */
+static struct span text_behind(struct span text, const char *mark)
+{
+	const char *at = text.n > 0 ? memmem(text.at, text.n, mark, strlen(mark)) : NULL;
+
+	return at ? span_from(text, (size_t)(at - text.at) + strlen(mark)) : span_of("");
+}
+
+/* The forms are "recv() failed (104: TEXT)" and "SSL_read() failed (SSL: error:0A00045C:SSL
+ * routines::TEXT:more)". */
+struct span compat_log_message_cause(struct span line)
+{
+	const struct span error = text_behind(line, "() failed (");
+	const struct span of_openssl = text_behind(error, "::");
+	const struct span text = of_openssl.n > 0 ? of_openssl : text_behind(error, ": ");
+
+	return span_before(span_before(text, ')'), ':');
+}
+
+/* An example is: upstream sent invalid header: "BYTES". */
+struct span compat_log_message_summary(struct span line)
+{
+	const struct span text = text_behind(line, " upstream ");
+	const struct span quoted = text_behind(text, ": ");
+
+	return quoted.n > 0 ? (struct span){ text.at, text.n - quoted.n - strlen(": ") } : text;
+}
+
 /* ---- upstream ---- */
 
 /* The original handlers of nginx's proxy or gRPC module, and the gateway's callbacks that run after

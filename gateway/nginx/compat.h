@@ -106,6 +106,18 @@ void compat_request_terminate(ngx_http_request_t *r);
 /* Returns whether an exiting worker has closed the request's connection at its deadline. */
 bool compat_request_is_cut_by_shutdown(const ngx_http_request_t *r);
 
+/* ---- the error log ---- */
+
+/* Returns the line that nginx has written so far, given the arguments of an ngx_log_t's handler. */
+struct span compat_log_message(const u_char *buf, size_t n);
+
+/* Returns the text of the system's or OpenSSL's error in such a line, or an empty span. */
+struct span compat_log_message_cause(struct span line);
+
+/* Returns what such a line says about a backend's response, without the bytes that it quotes. The
+ * result is empty for other lines. */
+struct span compat_log_message_summary(struct span line);
+
 /* ---- upstream ---- */
 
 /* Intercepts the backend's response headers. Call it when the balancer initialises the peer.

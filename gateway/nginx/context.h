@@ -6,6 +6,13 @@
 #include "gateway/core/limit/cost.h"
 #include "gateway/nginx/apim.h"
 
+/* Why the last attempt at a backend has failed; see proxy/failure.h. */
+struct backend_failure {
+	const char *detail;	 /* for the log */
+	const char *description; /* for the caller; NULL if the refusal's own is right */
+	struct span message;	 /* the last one that nginx has logged during the attempt */
+};
+
 struct ctx {
 	ngx_http_request_t *request;
 	struct apim *apim; /* the revision of the configuration that serves the whole request */
@@ -50,6 +57,7 @@ struct ctx {
 	bool is_quiet;		/* a request for health or metrics */
 	bool has_whole_body;	/* the end of the response has reached the body filter */
 	/* The state in which the last attempt at a backend ended. */
+	struct backend_failure failure;
 	bool backend_has_timed_out;
 	bool client_was_connected;
 	bool is_upload_lost; /* see body/delivery.h */

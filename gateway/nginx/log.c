@@ -341,12 +341,15 @@ static bool response_is_cut(const ngx_http_request_t *r, const struct ctx *ctx)
 	       r->headers_out.status != NGX_HTTP_SWITCHING_PROTOCOLS;
 }
 
-static const char *cut_reason(const struct ctx *ctx)
+static void cut_record(struct ctx *ctx)
 {
-	if (!ctx->has_whole_body && ctx->client_was_connected)
-		return ctx->backend_has_timed_out ? "backend timed out during the response"
-						  : "backend failed during the response";
-	return "client left during the response";
+	if (ctx->has_whole_body || !ctx->client_was_connected) {
+		ctx->reason = "client left during the response";
+		return;
+	}
+	ctx->reason = ctx->backend_has_timed_out ? "backend timed out during the response"
+						 : "backend failed during the response";
+	ctx->verdict.detail = ctx->failure.detail;
 }
 
 /* Records that the worker's exit has ended the call, unless the client has the whole response. */
@@ -374,7 +377,7 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	if (ctx && compat_request_is_cut_by_shutdown(r))
 		stop_record(ctx);
 	if (ctx && response_is_cut(r, ctx) && !ctx->reason)
-		ctx->reason = cut_reason(ctx);
+		cut_record(ctx);
 	status = status_of(r, ctx);
 	if (ctx && ctx->verdict.api && ctx->verdict.api->cost != COST_NOWHERE)
 		meter_end(r, ctx);

@@ -20,6 +20,7 @@
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/response_buffer.h"
 #include "gateway/nginx/proxy/upstream.h"
@@ -41,12 +42,15 @@ static ngx_http_output_header_filter_pt next_header;
 /* Responds with 502 if the backend's response is not HTTP. nginx would pass it on. */
 static ngx_int_t http09_refuse(ngx_http_request_t *r, struct ctx *ctx)
 {
-	return ctx->target && compat_http09_undo(r, ctx->http_version) ? NGX_HTTP_BAD_GATEWAY
-								       : NGX_OK;
+	if (!ctx->target || !compat_http09_undo(r, ctx->http_version))
+		return NGX_OK;
+	failure_record_not_http(ctx);
+	return NGX_HTTP_BAD_GATEWAY;
 }
 
-/* Returns the cause of an error that nginx has raised. */
-static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ctx)
+/* Returns the cause of an error that nginx has raised, and adds the details of a backend's failure.
+ */
+static enum refusal_id error_refusal(ngx_http_request_t *r, struct ctx *ctx)
 {
 	static const enum refusal_id by_status[] = { REFUSAL_NOT_FOUND, REFUSAL_METHOD_NOT_ALLOWED,
 		REFUSAL_REQUEST_TIMEOUT, REFUSAL_PRECONDITION_FAILED, REFUSAL_BODY_TOO_LARGE,
@@ -59,6 +63,8 @@ static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ct
 		return ctx->error;
 	if (ctx->target && (status == 502 || status == 504)) {
 		upstream_count_error(ctx, status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
+		ctx->verdict.detail = ctx->failure.detail;
+		ctx->error_description = ctx->failure.description;
 		if (status == 502)
 			return REFUSAL_BACKEND_FAILED;
 		/* These two refusals differ only in their fault code. */

@@ -8,6 +8,7 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/send.h"
 
 /* An operation's response, buffered until it is converted to an MCP tool result. */
@@ -143,6 +144,8 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 	if (!result_of(ctx)->is_sent && (rc == NGX_ERROR || rc >= NGX_HTTP_INTERNAL_SERVER_ERROR) &&
 		!r->connection->error) {
 		ctx->reason = refusals[REFUSAL_BACKEND_FAILED].reason;
+		failure_record(ctx);
+		ctx->verdict.detail = ctx->failure.detail;
 		(void)result_send(r, ctx, MCP_BODY_BROKEN);
 	}
 }

@@ -45,6 +45,7 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 		b->checked_at = ngx_current_msec;
 	b->is_rechecking = false;
 	b->has_failed = found->n == 0;
+	b->lookup_state = found->state;
 	if (b->has_failed) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
 			"DNS lookup for backend \"%s\" failed: %s%s", b->lookup.host,
@@ -255,6 +256,7 @@ void backends_replace(struct apim *m, struct apim *old)
 		addresses_set(
 			&to->addresses, from->addresses.at, from->addresses.n, &from->addresses);
 		to->has_failed = from->has_failed;
+		to->lookup_state = from->lookup_state;
 		to->is_service = from->is_service;
 		to->expires_at = from->expires_at;
 		if (ms_since(from->lookup_at) > 0)

@@ -35,9 +35,10 @@ struct backend {
 	const struct apim_member *member;
 	struct lookup lookup;
 	struct addresses addresses;
-	ngx_msec_t lookup_at;  /* when the next lookup is due */
-	ngx_msec_t expires_at; /* the end of the addresses' TTL */
-	ngx_msec_t checked_at; /* when the last lookup of backend_recheck ended */
+	ngx_msec_t lookup_at;	/* when the next lookup is due */
+	ngx_msec_t expires_at;	/* the end of the addresses' TTL */
+	ngx_msec_t checked_at;	/* when the last lookup of backend_recheck ended */
+	ngx_int_t lookup_state; /* the result of the last lookup, as in struct lookup_result */
 	bool is_rechecking;
 	bool has_sessions;   /* an endpoint with session affinity uses it */
 	bool is_service;     /* the addresses are those of a Service of the cluster */

@@ -6,6 +6,7 @@
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/compat.h"
+#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
 
@@ -119,7 +120,9 @@ static void send_backend_failure(ngx_http_request_t *r, struct ctx *ctx)
 	struct verdict fault = { 0 };
 
 	r->keepalive = 0;
-	fault_set(ctx->arena, REFUSAL_BACKEND_FAILED, &fault);
+	failure_record(ctx);
+	ctx->verdict.detail = ctx->failure.detail;
+	fault_describe(ctx->arena, REFUSAL_BACKEND_FAILED, ctx->failure.description, &fault);
 	upstream_count_error(ctx, UPSTREAM_CONNECT);
 	(void)send_fault(r, ctx, &fault);
 }

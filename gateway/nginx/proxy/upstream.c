@@ -18,6 +18,7 @@
 #include "gateway/nginx/proxy/backend_login.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/outcome.h"
 #include "gateway/nginx/proxy/session.h"
@@ -152,6 +153,18 @@ static enum protocol protocol_of(const struct ctx *ctx)
 	return ctx->is_websocket ? PROTOCOL_WEBSOCKET : PROTOCOL_HTTP;
 }
 
+/* Returns the first target that may get the call. */
+static size_t target_first(const struct peer *p)
+{
+	size_t i = 0;
+
+	if (p->ctx->verdict.when)
+		return p->ctx->verdict.when->url;
+	while (i + 1 < p->contract->n_urls && !endpoint_url_has_share(p->contract, i))
+		i++;
+	return i;
+}
+
 /* Asks the circuit breaker, and picks the first target. Returns the refusal if there is none. */
 static enum refusal_id peer_admit(struct peer *p)
 {
@@ -160,6 +173,9 @@ static enum refusal_id peer_admit(struct peer *p)
 	if (target_pick(p))
 		return REFUSAL_NONE;
 	metrics_upstream_error(p->apim, UPSTREAM_NAME);
+	failure_record_lookup(
+		p->ctx, &upstreams_of(p->apim)->backends[p->contract->targets[target_first(p)]]);
+	p->ctx->verdict.detail = p->ctx->failure.detail;
 	return REFUSAL_BACKEND_NOT_RESOLVED;
 }
 
@@ -167,12 +183,8 @@ static enum refusal_id peer_admit(struct peer *p)
  * of the balancer. nginx needs a target before it asks the cache, and gets a provisional one. */
 static void peer_await_miss(struct peer *p)
 {
-	size_t i = 0;
-
-	while (i + 1 < p->contract->n_urls && !endpoint_url_has_share(p->contract, i))
-		i++;
 	p->awaits_miss = true;
-	target_set(p, i);
+	target_set(p, target_first(p));
 }
 
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
@@ -290,8 +302,12 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 		return NGX_ERROR;
 	if (p->needs_next_target && !peer_take_next(p))
 		return NGX_BUSY;
-	if (p->backend->addresses.n == 0) /* its Service has vanished since the target was chosen */
+	/* The backend's Service may have vanished since the target was chosen. */
+	if (p->backend->addresses.n == 0) {
+		failure_record_lookup(p->ctx, p->backend);
 		return NGX_BUSY;
+	}
+	p->ctx->failure = (struct backend_failure){ 0 };
 	/* A retry takes another target, unless peer_free finds that this one is not to blame. */
 	p->needs_next_target = true;
 	p->has_bad_status = false;
@@ -372,6 +388,13 @@ static void connection_release(struct peer *p, ngx_peer_connection_t *pc, ngx_ui
 		pc->connection = NULL;
 }
 
+/* nginx does not report an attempt as failed once its response has begun. */
+static bool response_may_be_cut(const struct ctx *ctx, const ngx_connection_t *c)
+{
+	return c && (c->read->timedout || c->write->timedout || c->read->eof || c->read->error ||
+			    ctx->failure.message.n > 0);
+}
+
 /* Runs when nginx ends an attempt. It records the outcome, adjusts the remaining tries, and keeps a
  * reusable connection. */
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
@@ -387,6 +410,10 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	p->ctx->backend_has_timed_out = has_timed_out;
 	p->ctx->client_was_connected = !client->error && !client->timedout;
+	if (p->has_bad_status && (state & NGX_PEER_FAILED))
+		failure_record_status(p->ctx);
+	else if (!p->ctx->failure.detail && (has_failed || response_may_be_cut(p->ctx, c)))
+		failure_record(p->ctx);
 	delivery_end_attempt(p->ctx);
 	if (pc->tries > 0)
 		pc->tries--;

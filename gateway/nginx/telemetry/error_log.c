@@ -1,5 +1,7 @@
 #include "gateway/nginx/telemetry/error_log.h"
 
+#include "gateway/nginx/compat.h"
+
 enum {
 	LONGEST_PATH = 1024,
 };
@@ -22,12 +24,22 @@ static u_char *request_describe(u_char *at, size_t n, ngx_http_request_t *r, ngx
 	return at;
 }
 
+/* Keeps a message about an attempt at a backend, from which proxy/failure.c takes the cause. */
+static void message_keep(const ngx_http_request_t *r, struct span message)
+{
+	struct ctx *ctx = r && r->upstream && r->upstream->peer.sockaddr ? ctx_get(r) : NULL;
+
+	if (ctx)
+		ctx->failure.message = span_of(arena_dupn(ctx->arena, message.at, message.n));
+}
+
 /* nginx's own handler would log the whole request line, whose query may contain credentials. */
 u_char *error_log_describe(ngx_log_t *log, u_char *buf, size_t n)
 {
 	const ngx_http_log_ctx_t *context = log->data;
 	u_char *at = buf;
 
+	message_keep(context->request, compat_log_message(buf, n));
 	if (log->action)
 		at = ngx_snprintf(at, n, " while %s", log->action);
 	at = ngx_snprintf(

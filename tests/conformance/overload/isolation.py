@@ -118,7 +118,7 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
         b"POST /pool/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf",
     ):
         backend.always = 500
-        wait("an open circuit", lambda: endpoints.ask(gateway) == (500, endpoints.FAULT))
+        wait("an open circuit", lambda: endpoints.ask(gateway) == (500, endpoints.CIRCUIT_OPEN))
         backend.always, clients, before = None, [], backend.connections
         backend.hang_up()
 

@@ -7,7 +7,7 @@ import pytest
 
 from support.backend import Backend
 from support.dialog import Connection
-from support.endpoints import FAULT, ask, port, start, url
+from support.endpoints import CIRCUIT_OPEN, FAULT, TOO_SLOW, ask, port, start, url
 from support.grpc_peers import GrpcBackend, call
 from support.world import free_port, wait
 
@@ -88,7 +88,8 @@ def failover_without_any_that_works_is_a_fault(world, _):
     a.always, b.always = 503, 502
     gateway = start(world, {"url": url(a), "further": [url(b), url(free_port())], "failover": True})
     for _ in range(3):
-        assert ask(gateway) == (500, FAULT)
+        status, body = ask(gateway)
+        assert (status, json.loads(body)["fault"]["code"]) == (500, 101503)
     a.always = 500  # an answer like any other
     assert ask(gateway) == (500, b"as told")
     return gateway
@@ -105,7 +106,7 @@ def what_a_backend_may_have_done_is_not_asked_for_twice(world, _):
     assert port(ask(gateway)) == b.port, "a target that fails is left"
     b.always = "nothing"
     a.always = None
-    assert ask(gateway, "/hasty/x", method="POST", body="pay") == (500, FAULT)
+    assert ask(gateway, "/hasty/x", method="POST", body="pay") == (500, TOO_SLOW)
     wait("one more request, at the silent backend", lambda: (a.requests, b.requests) == (1, 2))
     return gateway
 
@@ -116,11 +117,11 @@ def a_backend_that_says_nothing_in_time_is_given_up(world, _):
     a.always = "nothing"
     gateway = start(world, {"url": url(a), "timeoutMs": 2000}, other={"url": url(a), "further": [url(b)], "failover": True, "timeoutMs": 2000},
                     turns={"url": url(a), "further": [url(b)], "timeoutMs": 2000})
-    assert ask(gateway) == (500, FAULT)
+    assert ask(gateway) == (500, TOO_SLOW)
     assert 1900 < gateway.logged("/pool/x")[0]["ms"] < 59000, "the default is a minute"
     assert port(ask(gateway, "/other/x")) == b.port
     requests = a.requests
-    assert ask(gateway, "/turns/x") == (500, FAULT), "taking turns is no reason to ask twice"
+    assert ask(gateway, "/turns/x") == (500, TOO_SLOW), "taking turns is no reason to ask twice"
     assert (a.requests, port(ask(gateway, "/turns/x"))) == (requests + 1, b.port)
     return gateway
 
@@ -152,7 +153,7 @@ def a_circuit_opens_and_closes(world, _):
     def assert_is_open(n):
         """n requests do not reach the backend, but for a trial every reset_s seconds if they take so long."""
         before = a.requests
-        refused = [ask(gateway) for _ in range(n)].count((500, FAULT))
+        refused = [ask(gateway) for _ in range(n)].count((500, CIRCUIT_OPEN))
         assert refused == n - (a.requests - before) >= n - (time.monotonic() - since) // reset_s, (refused, n)
 
     def is_tried():

@@ -8,6 +8,7 @@ import pytest
 from support.compiled import compile_documents, curl, document
 from support.dialog import Connection
 from support.grpc_peers import GrpcBackend, call
+from support.endpoints import fault
 from support.hooks import ask, assert_fault, hooked, operation, seen
 from support.world import wait
 
@@ -235,15 +236,19 @@ def a_backend_that_ends_before_its_answer_is_held_completely_is_a_fault(world, _
         "{urls: ['http://127.0.0.1:@BACKEND@']}",
         "{urls: ['http://127.0.0.1:@BACKEND@'], advanceEndpointConfig: {timeoutInMillis: 2000}}")
     gateway = world.gateway(compile_documents(world, {"a.yaml": text}, validateResponses=True)).start()
+    closed = b"The backend closed the connection without a complete response"
+    descriptions = {"length": closed, "chunks": closed, "stalls": b"The backend did not respond in time", "nonsense": b"The backend's response is invalid"}
     for method in ("GET", "POST"):
-        for how in ("length", "chunks", "stalls", "nonsense"):
+        for how, description in descriptions.items():
             answer = ask(gateway, "/h/files/special/ends?" + how, method)
-            assert (answer.status, answer.body) == (500, b'{"fault":{"code":101503, "message":"Runtime Error", '
-                                                         b'"description":"Error connecting to the back end"}}'), (how, answer.status, answer.body)
+            assert (answer.status, answer.body) == (500, fault(description)), (how, answer.status, answer.body)
             assert answer.header("x-request-id") and answer.header("set-cookie") is None and answer.header("x-a") is None
     assert curl(gateway, "/h/files/special/ends?length", "--http2") == (500, 101503)
     logged = gateway.logged("/h/files/special/ends", 9)
     assert {(l["fault"], l["reason"]) for l in logged} == {(101503, "backend failed"), (101503, "backend timed out")}, logged
+    backend = f"127.0.0.1:{world.backend.port}"
+    assert {l["detail"].split(": sent")[0] for l in logged} == {f"{backend} closed the connection during the response",
+                                                               f"read timeout: {backend} sent nothing for 2 s", f"invalid response from {backend}"}, logged
     assert gateway.metric(r"gateway_upstream_errors_total\{kind=\"timeout\"\}") == 2
     c = Connection(gateway.http)
     c.send(b"GET /h/files/special/ends?length HTTP/1.1\r\nHost: x\r\n\r\n")

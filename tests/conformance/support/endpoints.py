@@ -5,7 +5,14 @@ import json
 
 from support.world import PATIENCE
 
-FAULT = b'{"fault":{"code":101503, "message":"Runtime Error", "description":"Error connecting to the back end"}}'
+
+def fault(description):
+    return b'{"fault":{"code":101503, "message":"Runtime Error", "description":"%s"}}' % description
+
+
+FAULT = fault(b"Error connecting to the back end")
+TOO_SLOW = fault(b"The backend did not respond in time")
+CIRCUIT_OPEN = fault(b"The back end has failed too often and is not called for now")
 
 
 def url(backend, path=""):

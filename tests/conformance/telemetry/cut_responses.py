@@ -41,6 +41,11 @@ def a_cut_response_is_logged_with_its_reason(world, _, protocol):
         "/a/left": (200, "client left during the response"),
         "/a/stopped": (200, "gateway stopped during the response"),
     }
+    address = backend.url.removeprefix("http://")
+    assert {line["path"]: line["detail"] for line in gateway.log() if "detail" in line} == {
+        "/a/broken": f"{address} closed the connection during the response",
+        "/a/stalled": f"read timeout: {address} sent nothing for 3 s",
+    }
     return gateway
 
 
