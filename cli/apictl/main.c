@@ -110,16 +110,16 @@ static bool verb_is_for_kubectl(const char *verb)
 	return !is_ours;
 }
 
-/* `top pods`, `explain pods`, `diff -k FOLDER`, `diff -f FILE` */
+/* `top pods`, `explain pods`, `logs POD`, `diff -k FOLDER`, `diff -f FILE` */
 static bool noun_is_for_kubectl(const struct command *c, const struct args *args)
 {
 	struct span rest = span_of(c->kubectl_nouns), word;
-	const char *noun = args->name;
+	const char *noun = args->names.n == 1 ? args->names.at[0] : args->name;
 
 	if (c->run_offline && args->names.n == 0 && args->files.n > 0)
 		return true;
-	if (c->kubectl_word && args->names.n == 1 && args->files.n == 0)
-		return !str_starts(args->names.at[0], "api/");
+	if (c->kubectl_word && noun && args->files.n == 0)
+		return !str_starts(noun, "api/") && !str_starts(noun, "sharedgateway/");
 	while (c->kubectl_nouns && noun && span_next(&rest, ' ', &word))
 		if (span_is(word, noun))
 			return true;

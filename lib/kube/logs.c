@@ -14,6 +14,7 @@ enum {
 	MAX_LINE = 1024 * 1024,
 	MAX_UNREAD = 64 * 1024 * 1024,
 	READ_TIMEOUT_MS = 120 * 1000,
+	START_BYTES = 256, /* a timestamp, or an error message of the kubelet */
 	STAMP_BYTES = sizeof("2026-12-24T18:00:00.123456789+01:00"),
 };
 
@@ -30,6 +31,7 @@ struct kube_log {
 	const char *container;
 	void *arg;
 	struct exchange *exchange; /* NULL unless a read is in progress */
+	enum kube_log_part part;
 	struct lines lines;
 	struct err err;
 	/* The newest timestamp so far. The timestamps of one log have a fixed width, so they can be
@@ -114,10 +116,15 @@ void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_
 	path = path_begin(a, request.path);
 	path_query(&path, "container", log->container);
 	path_query(&path, "timestamps", "true");
-	path_query(&path, "sinceTime", clock_rfc3339(a, since_s * 1000));
+	if (part == KUBE_LOG_START)
+		path_query(&path, "limitBytes", arena_printf(a, "%d", START_BYTES));
+	else
+		path_query(&path, "sinceTime",
+			*log->last ? log->last : clock_rfc3339(a, since_s * 1000));
 	path_query(&path, "previous", part == KUBE_LOG_PREVIOUS ? "true" : NULL);
 	path_query(&path, "follow", part == KUBE_LOG_FOLLOW ? "true" : NULL);
 	request.path = path.ptr;
+	log->part = part;
 	memcpy(log->delivered, log->last, sizeof(log->last));
 	lines_init(&log->lines, MAX_LINE, line_deliver, log);
 	log->exchange = wire_start(log->all->wire, &request);
@@ -128,6 +135,14 @@ void kube_log_stop(struct kube_log *log)
 	exchange_free(log->exchange);
 	log->exchange = NULL;
 	lines_free(&log->lines);
+}
+
+static void start_take(struct kube_log *log, struct span text)
+{
+	const struct span stamp = span_before(text, ' ');
+
+	if (text.n > 0 && line_check(span_before(text, '\n'), &log->err) && stamp.n < STAMP_BYTES)
+		memcpy(log->last, stamp.at, stamp.n);
 }
 
 /* Delivers the lines that have arrived. Returns false if the read has ended or failed. */
@@ -141,6 +156,11 @@ static bool log_take(struct kube_log *log)
 	/* Keep the previous read's error until this read has a response or has ended. */
 	if (x->status != 0 || x->done)
 		log->err = x->err;
+	if (log->part == KUBE_LOG_START) {
+		if (x->done)
+			start_take(log, (struct span){ x->body.ptr, x->body.n });
+		return !x->done;
+	}
 	if (!lines_feed(&log->lines, x->body.ptr, x->body.n, &log->err))
 		return false;
 	buffer_clear(&x->body);
@@ -162,6 +182,11 @@ void kube_logs_turn(struct kube_logs *all, int timeout_ms)
 bool kube_log_is_reading(const struct kube_log *log)
 {
 	return log->exchange != NULL;
+}
+
+const char *kube_log_last_time(const struct kube_log *log)
+{
+	return *log->last ? log->last : NULL;
 }
 
 const struct err *kube_log_error(const struct kube_log *log)

@@ -19,6 +19,7 @@ enum kube_log_part {
 	KUBE_LOG_PREVIOUS, /* of the container before the last restart */
 	KUBE_LOG_CURRENT,
 	KUBE_LOG_FOLLOW, /* the current one, until the container or the connection ends */
+	KUBE_LOG_START,	 /* only the first timestamp of the current one; no line is delivered */
 };
 
 /* Creates an empty set of logs. fn receives the lines of all of them; if it fails, the read of that
@@ -38,6 +39,10 @@ void kube_logs_turn(struct kube_logs *all, int timeout_ms);
 void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_s);
 void kube_log_stop(struct kube_log *log);
 bool kube_log_is_reading(const struct kube_log *log);
+
+/* Returns the newest timestamp that has been read, in the form of RFC 3339, or NULL if there is
+ * none. */
+const char *kube_log_last_time(const struct kube_log *log);
 
 /* Returns the error of the last read, or NULL if it did not fail. The error is cleared when a later
  * read gets a response. */

@@ -102,6 +102,11 @@ struct args {
 	bool strict;
 	bool fail_on_breaking;
 
+	/* logs */
+	const char *request_id;
+	const char *caller;
+	const char *status;
+
 	const char *document; /* of learn */
 
 	/* lists */

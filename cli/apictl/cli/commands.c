@@ -114,6 +114,22 @@ const struct command commands[] = {
 			"  apictl top -A\n  apictl top online-store\n  apictl top online-store -n shop --since 10m",
 	},
 	{
+		.verb = "logs",
+		.run = logs_run,
+		.cluster = true,
+		.kubectl = true,
+		.kubectl_word = true,
+		.flags =
+			"name namespace all-namespaces request-id caller status since follow output",
+		.arguments = "[NAME] [--request-id=ID] [-f] [-o json]",
+		.about = "print the calls of APIs, and why they have failed",
+		.more = "Without a NAME, prints the calls of all APIs in the namespace, and with sharedgateway/NAME\n"
+			"those of that gateway. The calls come from the access logs of the running pods, oldest first.\n"
+			"-o json prints all keys of the log, with one call on each line.\n\n"
+			"  apictl logs -A --request-id 33c401c20a057165474f11511a105760\n"
+			"  apictl logs online-store --status 5xx --since 10m -f",
+	},
+	{
 		.verb = "history",
 		.run = history_run,
 		.cluster = true,

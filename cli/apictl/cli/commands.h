@@ -28,7 +28,8 @@ struct command {
 	bool reports;		   /* runs through change_run (change.h) */
 	bool kubectl;		   /* kubectl has the same command, with more flags */
 	const char *kubectl_nouns; /* after the verb, these are kubectl's; separated by spaces */
-	bool kubectl_word;	   /* so is any single word that does not begin with "api/" */
+	bool kubectl_word;	   /* so is any single word that does not begin with "api/" or
+				      "sharedgateway/" */
 	const char *flags;	   /* that it knows, separated by spaces */
 	const char *required;	   /* of these */
 	const char *operand;   /* what the one word after it is: "ENV", also given as --environment;
@@ -54,6 +55,7 @@ command_fn delete_run;	/* removes an API and the ConfigMaps that add_run made fo
 command_fn get_run;	/* prints APIs as a table, all of a namespace or those named */
 command_fn status_run;	/* how far an API is, and what to do next */
 command_fn top_run;	/* sums up the access logs of an API's pods */
+command_fn logs_run;	/* prints the calls in those logs */
 command_fn explain_run; /* prints what applies to a call, and the source of each value */
 command_fn diff_run;	/* compares documents with those that an API serves */
 command_fn check_run;	/* lists what the operator would refuse or warn about */

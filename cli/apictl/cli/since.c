@@ -11,8 +11,7 @@ enum {
 	DAY_S = 24 * 60 * 60,
 };
 
-/* Parses a date or an RFC 3339 time, and drops fractions of a second. */
-static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)
+bool since_time_parse(struct arena *a, const char *text, int64_t *ret_s)
 {
 	struct tm tm = { 0 };
 	const char *zone = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
@@ -32,7 +31,7 @@ bool since_parse(struct cli *cli, const char *text, int64_t *ret_s, struct err *
 
 	if (duration_parse(text, &duration))
 		*ret_s = cli->now_s - duration;
-	else if (!time_parse(cli->arena, text, ret_s))
+	else if (!since_time_parse(cli->arena, text, ret_s))
 		return cli_misused(cli, err,
 			"--since is \"%.40s\": use a form like 30m, 1h, 2d or 2026-12-24T18:00:00Z",
 			text);

@@ -8,4 +8,7 @@
  * error. */
 bool since_parse(struct cli *cli, const char *text, int64_t *ret_s, struct err *err) MUST_CHECK;
 
+/* Parses a date or an RFC 3339 time, and drops fractions of a second. */
+bool since_time_parse(struct arena *a, const char *text, int64_t *ret_s);
+
 #endif

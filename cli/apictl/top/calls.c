@@ -1,9 +1,7 @@
 #include "cli/apictl/top/calls.h"
 
 #include "lib/base/arena.h"
-#include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
@@ -50,29 +48,30 @@ static struct call_key operation_key(struct arena *a, const struct json *line)
 		title ? arena_printf(a, "%s %s", title, version ? version : "") : NULL };
 }
 
-static struct call_key caller_key(struct arena *a, const struct json *line)
+static struct call_key caller_key(struct arena *a, const struct log_line *line)
 {
-	const char *user = text_copy(a, line, "user");
-	const char *application = text_copy(a, line, "application");
+	const bool is_user = json_get_str(line->fields, "user") != NULL;
 
-	if (user)
-		return (struct call_key){ user, application };
-	return (struct call_key){ application ? application : text_copy(a, line, "client"), NULL };
+	return (struct call_key){ arena_dup(a, log_line_caller(line)),
+		is_user ? text_copy(a, line->fields, "application") : NULL };
 }
 
 /* Fills *ret from a line of the access log. A call that the gateway refused without asking a
  * backend gets the latency -1, which keeps it out of the percentiles. */
-static void call_read(struct arena *a, const struct json *line, struct logged_call *ret)
+static void call_read(struct arena *a, const struct log_line *from, struct logged_call *ret)
 {
+	const struct json *line = from->fields;
 	const char *reason = text_copy(a, line, "reason");
 	const char *backend = text_copy(a, line, "backend");
 	const char *limit_key = text_copy(a, line, "limit_key");
 
+	ret->time_s = from->time_s;
 	ret->status = (int)json_get_int(line, "status", 0);
 	ret->upstream_ms = json_get_int(line, "upstream_ms", -1);
 	ret->ms = json_get_int(line, "ms", 0);
+	ret->keys[BY_API] = (struct call_key){ arena_dup(a, from->api), from->from->ns };
 	ret->keys[BY_OPERATION] = operation_key(a, line);
-	ret->keys[BY_CALLER] = caller_key(a, line);
+	ret->keys[BY_CALLER] = caller_key(a, from);
 	ret->keys[BY_EJECTION].name = text_copy(a, line, "ejected");
 	if (ret->upstream_ms >= 0)
 		ret->keys[BY_BACKEND].name = backend ? backend : "(the only backend)";
@@ -85,31 +84,18 @@ static void call_read(struct arena *a, const struct json *line, struct logged_ca
 		ret->ms = -1;
 }
 
-bool calls_add_line(
-	struct calls *c, const struct log_source *from, const char *text, size_t n, struct err *err)
+bool calls_add(struct calls *c, const struct log_line *line, struct err *err)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct err not_json;
-	const struct json *line = json_parse(a, text, n, &not_json);
-	const char *time = json_get_str(line, "time");
-	const char *api = from->api ? from->api : json_get_str(line, "member");
 	struct call_batch *b;
-	int64_t time_s;
 
-	/* A shared pod's line without a member matched no API. */
-	if (!api || (c->api && !str_eq(api, c->api)))
-		return true;
-	if (!time || !json_is_num(json_get(line, "status")) ||
-		!clock_parse(arena_printf(a, "%.19sZ", time), &time_s))
+	if (!line->api)
 		return true;
 	if (c->n >= MAX_CALLS)
 		return err_set(err, ERR_LIMIT,
 			"the period has more than %d calls: choose a shorter one with --since",
 			MAX_CALLS);
 	b = batch_with_room(c);
-	b->last_s = time_s > b->last_s ? time_s : b->last_s;
-	b->calls[b->n].time_s = time_s;
-	b->calls[b->n].keys[BY_API] = (struct call_key){ arena_dup(b->arena, api), from->ns };
+	b->last_s = line->time_s > b->last_s ? line->time_s : b->last_s;
 	call_read(b->arena, line, &b->calls[b->n++]);
 	c->n++;
 	return true;

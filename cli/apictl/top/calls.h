@@ -4,6 +4,7 @@
 
 #include <stdint.h>
 
+#include "cli/apictl/top/line.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
@@ -37,21 +38,13 @@ struct logged_call {
 
 /* A zero-initialized struct is an empty collection. */
 struct calls {
-	const char *api; /* if it is set, the calls of other APIs are ignored */
 	struct call_batch *newest;
 	size_t n;
 };
 
-/* Whose log a line is from. */
-struct log_source {
-	const char *ns;
-	const char *api; /* NULL for a shared pod, whose lines name their member */
-};
-
-/* Adds the call of one access log line, and ignores other lines. The source's strings are not
- * copied. Fails with ERR_LIMIT if there are too many calls. */
-bool calls_add_line(struct calls *c, const struct log_source *from, const char *text, size_t n,
-	struct err *err) MUST_CHECK;
+/* Adds the call, unless it matched no API. The strings of its source are not copied. Fails with
+ * ERR_LIMIT if there are too many calls. */
+bool calls_add(struct calls *c, const struct log_line *line, struct err *err) MUST_CHECK;
 
 /* Returns the calls from since_s on (struct logged_call *). They are valid until the next
  * calls_forget. */

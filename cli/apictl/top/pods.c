@@ -1,5 +1,6 @@
 #include "cli/apictl/top/pods.h"
 
+#include "cli/apictl/cli/since.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -9,11 +10,12 @@
 #include "lib/plan/members.h"
 
 struct pod_reader {
-	const char *name;
+	const struct pods *pods;
 	struct log_source source;
-	struct calls *calls;
 	struct kube_log *log;
-	bool reads_previous; /* reading the log from before a restart; the current one follows */
+	struct kube_log *start; /* reads when the log begins; NULL if that is known or not needed */
+	const char *started_at; /* of the container; may be NULL */
+	bool reads_previous;	/* reading the log from before a restart; the current one follows */
 	bool is_listed;
 };
 
@@ -36,43 +38,76 @@ static const struct json *gateway_container(const struct json *pod)
 
 static bool line_add(void *reader, const char *text, size_t n, struct err *err)
 {
+	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct pod_reader *r = reader;
+	const struct pods *p = r->pods;
+	struct log_line line;
 
-	return calls_add_line(r->calls, &r->source, text, n, err);
+	if (!log_line_parse(a, &r->source, (struct span){ text, n }, &line) ||
+		(pods_api(p) && !str_eq(line.api, pods_api(p))))
+		return true;
+	return p->add(p->arg, a, &line, err);
 }
 
+/* Begins the reads that are not in progress. */
 static void reader_begin(const struct pods *p, const struct pod_reader *r)
 {
 	const enum kube_log_part current = p->follows ? KUBE_LOG_FOLLOW : KUBE_LOG_CURRENT;
 
-	kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
+	if (!kube_log_is_reading(r->log))
+		kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
+	if (r->start && !kube_log_is_reading(r->start))
+		kube_log_read(r->start, KUBE_LOG_START, 0);
 }
 
-/* Starts reading a pod's log, or resumes if an earlier read has ended. Marks the reader as listed,
- * so that pods_refresh keeps it. */
-static void pod_read(struct pods *p, const struct object *pod, const struct json *container)
+static struct pod_reader *reader_find(const struct pods *p, struct ref pod)
+{
+	vec_foreach (struct pod_reader *, r, &p->list)
+		if (str_eq(r->source.pod, pod.name) && str_eq(r->source.ns, pod.ns))
+			return r;
+	return NULL;
+}
+
+static struct pod_reader *reader_add(struct pods *p, const struct object *pod, bool needs_start)
 {
 	struct arena *a = p->cli->arena;
-	struct pod_reader *r;
+	const struct json *container = gateway_container(pod->json);
+	const char *shared = meta_label(pod->json, LABEL_SHARED_GATEWAY);
+	const char *name = json_get_str(container, "name");
+	struct pod_reader *r = arena_alloc(a, sizeof(*r));
 
-	vec_foreach (struct pod_reader *, known, &p->list)
-		if (str_eq(known->name, pod->ref.name) && str_eq(known->source.ns, pod->ref.ns)) {
-			known->is_listed = true;
-			if (!kube_log_is_reading(known->log))
-				reader_begin(p, known);
-			return;
-		}
-	r = arena_alloc(a, sizeof(*r));
-	r->name = arena_dup(a, pod->ref.name);
-	r->source.ns = arena_dup(a, pod->ref.ns);
-	if (!meta_label(pod->json, LABEL_SHARED_GATEWAY))
-		r->source.api = arena_dup(a, meta_label(pod->json, LABEL_GATEWAY));
-	r->calls = p->calls;
-	r->log = kube_logs_add(p->logs, pod->ref, json_get_str(container, "name"), r);
+	r->pods = p;
+	r->source = (struct log_source){ .ns = arena_dup(a, pod->ref.ns),
+		.pod = arena_dup(a, pod->ref.name),
+		.gateway = arena_dup(a, shared ? shared : meta_label(pod->json, LABEL_GATEWAY)),
+		.is_shared = shared != NULL };
+	r->log = kube_logs_add(p->logs, pod->ref, name, r);
+	if (needs_start)
+		r->start = kube_logs_add(p->logs, pod->ref, name, r);
+	r->started_at =
+		arena_dup(a, json_str(json_path(container, "state", "running", "startedAt", NULL)));
 	r->reads_previous = json_path(container, "lastState", "terminated", NULL) != NULL;
-	r->is_listed = true;
 	vec_add(a, &p->list, r);
-	reader_begin(p, r);
+	return r;
+}
+
+/* Takes the result of r->start, if it has arrived. A gateway that has had no call has an empty log,
+ * which begins with its container. */
+static void reader_take_start(struct pods *p, struct pod_reader *r)
+{
+	int64_t time_s;
+
+	if (!r->start || kube_log_is_reading(r->start) || kube_log_error(r->start))
+		return;
+	const char *first =
+		kube_log_last_time(r->start) ? kube_log_last_time(r->start) : r->started_at;
+
+	r->start = NULL;
+	if (first && since_time_parse(p->cli->arena, first, &time_s) &&
+		time_s > p->latest_start.time_s) {
+		p->latest_start.source = &r->source;
+		p->latest_start.time_s = time_s;
+	}
 }
 
 /* Returns true for an evicted or finished pod. Such pods are skipped, because their logs may
@@ -133,16 +168,24 @@ static bool pods_find(const struct pods *p, struct arena *a, struct vec *ret, st
 bool pods_refresh(struct pods *p, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	const bool is_first = !p->logs;
 	struct vec found = { 0 };
 	size_t kept = 0;
 
 	if (!pods_find(p, a, &found, err))
 		return false;
-	if (!p->logs)
+	if (is_first)
 		p->logs = kube_logs_new(p->cli->client, line_add);
-	vec_foreach (const struct object *, pod, &found)
-		if (!pod_has_ended(pod->json) && gateway_container(pod->json))
-			pod_read(p, pod, gateway_container(pod->json));
+	vec_foreach (const struct object *, pod, &found) {
+		if (pod_has_ended(pod->json) || !gateway_container(pod->json))
+			continue;
+		struct pod_reader *r = reader_find(p, pod->ref);
+
+		if (!r)
+			r = reader_add(p, pod, is_first);
+		r->is_listed = true;
+		reader_begin(p, r);
+	}
 	vec_foreach (struct pod_reader *, r, &p->list) {
 		if (r->is_listed)
 			p->list.at[kept++] = r;
@@ -160,11 +203,13 @@ bool pods_turn(struct pods *p, int timeout_ms)
 
 	kube_logs_turn(p->logs, timeout_ms);
 	vec_foreach (struct pod_reader *, r, &p->list) {
+		reader_take_start(p, r);
 		if (r->reads_previous && !kube_log_is_reading(r->log)) {
 			r->reads_previous = false;
 			reader_begin(p, r);
 		}
-		is_any_reading |= kube_log_is_reading(r->log);
+		is_any_reading |=
+			kube_log_is_reading(r->log) || (r->start && kube_log_is_reading(r->start));
 	}
 	return is_any_reading;
 }
@@ -173,10 +218,15 @@ size_t pods_failed(const struct pods *p, struct err *err)
 {
 	size_t n = 0;
 
-	vec_foreach (const struct pod_reader *, r, &p->list)
-		if (kube_log_error(r->log) && n++ == 0) {
-			*err = *kube_log_error(r->log);
-			(void)err_wrap(err, "the log of pod \"%s\" cannot be read", r->name);
+	vec_foreach (const struct pod_reader *, r, &p->list) {
+		const struct err *cause = kube_log_error(r->log);
+
+		if (!cause && r->start)
+			cause = kube_log_error(r->start);
+		if (cause && n++ == 0) {
+			*err = *cause;
+			(void)err_wrap(err, "the log of pod \"%s\" cannot be read", r->source.pod);
 		}
+	}
 	return n;
 }

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "cli/apictl/cli/table.h"
+#include "cli/apictl/top/terminal.h"
 #include "lib/base/arena.h"
-#include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -52,32 +52,11 @@ static const struct section {
 			      { "LAST DETAIL", "lastDetail", SHOW_IF_ANY } } },
 };
 
-/* Truncates the text and replaces control characters, including U+0080 to U+009F. The text comes
- * from HTTP clients, which must not be able to control the terminal. */
-static const char *text_for_terminal(struct arena *a, const char *text)
+static const char *text_for_cell(struct arena *a, const char *text)
 {
-	char *copy = arena_dup(a, utf8_repair(a, arena_printf(a, "%.*s", MAX_CELL, text)));
+	const char *cell = terminal_text(a, arena_printf(a, "%.*s", MAX_CELL, text));
 
-	for (unsigned char *c = (unsigned char *)copy; *c; c++)
-		/* In UTF-8, U+0080 to U+009F are the byte 0xc2 followed by 0x80 to 0x9f. */
-		if (c[0] == 0xc2 && c[1] < 0xa0)
-			c[0] = c[1] = '?';
-		else if (*c < ' ' || *c == 0x7f)
-			*c = '?';
-	return strlen(text) > MAX_CELL ? arena_printf(a, "%s...", copy) : copy;
-}
-
-/* Returns a caller's name as the portal shows it: without WSO2's default tenant, and without
- * percent-encoding. */
-static const char *caller_name(struct arena *a, const char *logged)
-{
-	static const char tenant[] = "@carbon.super";
-	const size_t n = strlen(logged) - (str_ends(logged, tenant) ? strlen(tenant) : 0);
-	struct span name;
-
-	(void)percent_decode(a, (struct span){ logged, n }, ' ', &name);
-	/* A NUL would end the name, which could then look like another caller's. */
-	return memchr(name.at, '\0', name.n) ? logged : arena_dupn(a, name.at, name.n);
+	return strlen(text) > MAX_CELL ? arena_printf(a, "%s...", cell) : cell;
 }
 
 static const char *cell_text(struct arena *a, const struct json *row, const char *key)
@@ -89,10 +68,10 @@ static const char *cell_text(struct arena *a, const struct json *row, const char
 		(str_eq(key, "caller") || str_eq(key, "application") || str_eq(key, "mostRefused")))
 		text = caller_name(a, text);
 	if (text && str_eq(key, "mostRefused"))
-		return arena_printf(a, "%s (%s)", text_for_terminal(a, text),
+		return arena_printf(a, "%s (%s)", text_for_cell(a, text),
 			json_id(a, json_get(row, "mostRefusedCalls")));
 	if (text)
-		return text_for_terminal(a, text);
+		return text_for_cell(a, text);
 	if (number < 0)
 		return "-";
 	return arena_printf(a, "%lld%s", (long long)number, str_ends(key, "Ms") ? "ms" : "");
@@ -149,7 +128,13 @@ static void head_print(struct arena *a, const struct json *summary, FILE *out)
 	(void)fprintf(out, "%s since %s, %lld %s", json_get_str(summary, "name"),
 		json_get_str(summary, "since"), (long long)pods, pods == 1 ? "pod" : "pods");
 	if (!json_get(total, "first")) {
-		(void)fprintf(out, ": no calls\n");
+		const char *logs_begin = json_get_str(summary, "logsBegin");
+
+		if (logs_begin)
+			(void)fprintf(out, ": no calls in the logs, which reach back only to %s\n",
+				logs_begin);
+		else
+			(void)fprintf(out, ": no calls\n");
 		return;
 	}
 	(void)fprintf(out, ", first call at %s\n", json_get_str(total, "first"));

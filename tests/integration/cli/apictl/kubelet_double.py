@@ -25,6 +25,10 @@ class Kubelet(BaseHTTPRequestHandler):
         if not path.exists():
             self.wfile.write(b"unable to retrieve container logs for containerd://1")
             return
+        if "limitBytes" in query:
+            with path.open("rb") as log:
+                self.wfile.write(log.read(int(query["limitBytes"])))
+            return
         with path.open("rb") as log, contextlib.suppress(OSError):
             inode = path.stat().st_ino
             while True:
