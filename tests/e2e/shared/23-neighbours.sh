@@ -88,6 +88,26 @@ document steady '!/products' | give promoted-swagger
 api promoted "{$to_echo, \"image\": \"$(image_of_api steady)\"}"
 within 120 "a member's image runs in dedicated pods" request 200 promoted /steady/1.0.0/products
 now "without a build" no_builds promoted
+
+# ---- finding a call ----
+
+promoted_call() { request "$1" promoted /steady/1.0.0/products -H "X-Request-ID: $NS-$2"; } # STATUS ID
+"$B/bin/apictl" logs -A -f --since=1m --status=4xx >"$TMP/followed" 2>&1 &
+follower=$!
+afterwards "kill $follower"
+now "a member gets a call" call 200 orders /first -H "X-Request-ID: $NS-shared"
+within 30 "apictl logs finds it by the member's name" prints "orders  200  GET /orders/1.0.0/first .* $NS-shared" apictl logs orders
+now "and not by a neighbour's" lacks . apictl logs steady --request-id="$NS-shared"
+edit promoted "{\"backends\": [{\"url\": \"http://$HOST_IP:$(free_port)\"}]}"
+within 120 "a call of the dedicated gateway fails" promoted_call 500 failed
+within 30 "apictl logs -A finds its cause" prints "$NS/promoted  500 .* cannot connect to $HOST_IP:[0-9]+: Connection refused" \
+	apictl logs -A --request-id="$NS-failed"
+now "both gateways refuse a call" call 404 orders /unknown-shared
+request 404 promoted /steady/1.0.0/unknown-dedicated >/dev/null
+within 30 "apictl logs -f prints that of the shared one" prints "$NS/orders  404  GET .*/unknown-shared" cat "$TMP/followed"
+within 30 "and that of the dedicated one" prints "$NS/promoted  404  GET .*/unknown-dedicated" cat "$TMP/followed"
+kill "$follower"
+now "apictl top says that the logs do not cover a month" prints '"logsBegin"' apictl top promoted --since=30d -o json
 k delete api promoted >/dev/null
 
 # ---- mistakes ----

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test_top.sh: apictl top reads logs through a real API server. kubelet_double.py plays the node.
+# test_top.sh: apictl top and apictl logs read logs through a real API server. kubelet_double.py plays the node.
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
@@ -28,7 +28,7 @@ log() {
 }
 served() { echo "\"operation\":\"$1\",\"status\":$2,\"ms\":$(($3 + 1)),\"upstream_ms\":$3${4:+,$4}"; }
 limited() { echo "\"operation\":\"list\",\"status\":429,\"ms\":0,\"user\":\"$1\",\"reason\":\"limit of the API\",\"limit\":\"$2\",\"limit_key\":\"$3\""; }
-top() { "$apictl" top "$@" | sed -E 's/[0-9-]{10}T[0-9:]{8}Z/TIME/g'; }
+top() { "$apictl" top "$@" 2>&1 | sed -E '/^warning: .* reaches back/d; s/[0-9-]{10}T[0-9:]{8}Z/TIME/g'; }
 
 test_since_sums_up_all_pods_once() {
 	api shop
@@ -108,7 +108,7 @@ first    1       0     1     0         5ms    5ms    5ms    5ms
 own      3       2     0     1         10ms   20ms   20ms   20ms
 quiet    0       0     0     0         -      -      -      -
 second   0       0     0     0         -      -      -      -' top -n team --since 1h
-	rows() { "$apictl" top "$@" --since 1h -o json | jq -c '[.apis[] | select(.namespace != "default") | "\(.namespace)/\(.name) \(.calls)"]'; }
+	rows() { "$apictl" top "$@" --since 1h -o json | jq -c '[.apis[] | select(.namespace | IN("team", "other")) | "\(.namespace)/\(.name) \(.calls)"]'; }
 	same '["team/first 1","team/second 0"]' "$(rows sharedgateway/both -n team)"
 	same '[]' "$(rows -n other)"
 	k() { kubectl -n other "$@"; }
@@ -187,15 +187,110 @@ test_a_log_that_cannot_be_read_is_an_error_after_the_others() {
 	log half-1.mgwhalf 0 "$(served list 200 1)"
 	fails "$apictl" top half --since 1h >"$TMP/out" 2>"$TMP/err"
 	grep '^(the only backend)  *1 ' "$TMP/out"
-	same 'error: 1 of 2 pods are missing above: the log of pod "half-2" cannot be read: unable to retrieve container logs for containerd://1' "$(<"$TMP/err")"
+	same 'error: 1 of 2 pods are missing above: the log of pod "half-2" cannot be read: unable to retrieve container logs for containerd://1' "$(tail -n 1 "$TMP/err")"
+	fails "$apictl" logs half >"$TMP/out" 2>"$TMP/err"
+	grep '  half  200  ' "$TMP/out"
+	grep '^error: 1 of 2 pods are missing above' "$TMP/err"
 }
 
-test_top_of_pods_and_nodes_stays_with_kubectl() {
+call() { echo "\"method\":\"GET\",\"path\":\"/$1\",\"status\":$2,\"ms\":3,\"request_id\":\"id-$1\"${3:+,$3}"; }
+logs() { "$apictl" logs "$@" 2>&1 | sed -E '/^warning: .* reaches back/d; s/^[0-9-]{10}T[0-9:.]{12}Z/TIME/'; }
+paths() { "$apictl" logs "$@" -o json | jq -r .path | paste -sd' '; }
+
+test_logs_finds_calls_in_dedicated_and_shared_gateways() {
+	k create namespace calls
+	k() { kubectl -n calls "$@"; }
+	for name in single member; do api "$name"; done
+	k patch api member --type=merge -p 'spec: {sharedGateway: edge}'
+	k create -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: edge}, spec: {}}'
+	for name in single-1 single-2; do pod single "$name"; done
+	pod edge edge-1
+	k label pod edge-1 apim.wso2.com/shared-gateway=edge
+	log single-1.mgwsingle 7200 "$(call old 200)"
+	log single-2.mgwsingle 50 "$(call first 502 '"user":"ann@carbon.super","application":"My%20app","reason":"backend failed","detail":"a cause"')"
+	log single-1.mgwsingle 40 "$(call second 200 '"backend_request_id":"theirs, another"')"
+	echo "$(date -u +%FT%T.%NZ) 2026/12/24 18:00:00 [warn] 7#7: a line of nginx" >>"$TMP/single-1.mgwsingle"
+	log edge-1.mgwedge 45 "$(call shared 503 '"member":"member","application":"job"')" "$(call nowhere 404 '"reason":"no such base path"')"
+	expect 'TIME  single  502  GET /first  3ms  ann  id-first  backend failed: a cause
+TIME  member  503  GET /shared  3ms  job  id-shared
+TIME  sharedgateway/edge  404  GET /nowhere  3ms  10.0.0.1  id-nowhere  no such base path
+TIME  single  200  GET /second  3ms  10.0.0.1  id-second' logs -n calls --since 1h
+	same '/old /first /second' "$(paths api/single -n calls)"
+	same /shared "$(paths member -n calls)"
+	same '/shared /nowhere' "$(paths sharedgateway/edge -n calls)"
+	same '/first /shared' "$(paths -n calls --status 5xx)"
+	same /shared "$(paths -n calls --status 503)"
+	for name in ann ann@carbon.super 'My app'; do same /first "$(paths -n calls --caller "$name")"; done
+	same /nowhere "$(paths -n calls --caller 10.0.0.1 --status 4xx)"
+	for name in id-second theirs another; do same /second "$(paths -n calls --request-id "$name")"; done
+	same '' "$(paths -n calls --request-id id-sec 2>"$TMP/err")"
+	grep -x 'no call matches in the logs of 3 pods' "$TMP/err"
+	same 'TIME  calls/member  503  GET /shared  3ms  job  id-shared' "$(logs -A --request-id id-shared | grep ^TIME)"
+	same '["calls","member","edge-1"]' "$("$apictl" logs member -n calls -o json | jq -c '[.namespace, .name, .pod]')"
+	fails "$apictl" logs -n calls --status 5x 2>"$TMP/err"
+	grep -F -- '--status is "5x": use a status such as 502' "$TMP/err"
+}
+
+test_no_text_of_a_caller_controls_the_terminal() {
+	local command text='a\u001b[2J\n\r\u007f\u009b\u202eé%1b%c2%9b%e2'
+	api hostile
+	pod hostile hostile-1
+	log hostile-1.mgwhostile 0 "$(call "$text" 401 "\"user\":\"$text\",\"reason\":\"audience\",\"detail\":\"$text\"")"
+	for command in logs top; do
+		"$apictl" "$command" hostile --since 1h >"$TMP/printed"
+		"$apictl" "$command" hostile --since 1h -o json >>"$TMP/printed"
+		python3 -c 'import sys, unicodedata as u; text = open(sys.argv[1], encoding="utf-8", newline="").read()
+assert "é" in text and {c for c in text if u.category(c)[0] == "C"} == {"\n"}' "$TMP/printed"
+	done
+	same 1 "$(logs hostile | wc -l)"
+	"$apictl" logs hostile -o json | jq -e ".detail == \"$text\""
+}
+
+test_logs_follows_new_calls_and_new_pods_without_repeating_any() {
+	shows() { same "$1" "$(jq -r .path "$TMP/tail" | paste -sd' ')"; }
+	api tail
+	pod tail tail-1
+	log tail-1.mgwtail 0 "$(call first 500)"
+	setpriv --pdeathsig TERM "$apictl" logs tail -f --status 5xx -o json >"$TMP/tail" &
+	local pid=$!
+	eventually shows /first
+	log tail-1.mgwtail 0 "$(call fine 200)" "$(call second 500)"
+	eventually shows '/first /second'
+	log tail-2.mgwtail 0 "$(call third 500)"
+	pod tail tail-2
+	eventually shows '/first /second /third'
+	kill "$pid"
+}
+
+test_both_say_how_far_back_the_logs_reach() {
+	local command started
+	# warning COMMAND API SINCE
+	warning() { { "$apictl" "$1" "$2" --since "$3" >/dev/null; } 2>&1 | grep ^warning || true; }
+	started=$(date -u -d '2 hours ago' +%FT%TZ)
+	for name in replaced rotated; do api "$name"; done
+	pod replaced replaced-1 "state: {running: {startedAt: '$started'}}"
+	: >"$TMP/replaced-1.mgwreplaced"
+	pod rotated rotated-1 "state: {running: {startedAt: '2020-01-01T00:00:00Z'}}"
+	log rotated-1.mgwrotated 7200 "$(call a 200)"
+	for command in top logs; do
+		same "warning: the log of pod default/replaced-1 reaches back only to $started, so earlier calls may be missing; to see who has called before, run apictl usage replaced" \
+			"$(warning "$command" replaced 30d)"
+		warning "$command" rotated 3h | grep 'rotated-1 reaches back only'
+		same '' "$(warning "$command" replaced 1h)$(warning "$command" rotated 1h)"
+	done
+	same 'replaced since TIME, 1 pod: no calls in the logs, which reach back only to TIME' "$(top replaced --since 30d)"
+	same "$started" "$("$apictl" top replaced --since 30d -o json | jq -r .logsBegin)"
+}
+
+test_top_and_logs_of_pods_stay_with_kubectl() {
 	HOME=$(mktemp -d -p "$TMP")
 	ln -s /bin/echo "$HOME/kubectl"
 	"$apictl" set --mode k8s
 	expect 'top pods -n shop' env "PATH=$HOME" "$apictl" top pods -n shop
 	expect 'top node a' env "PATH=$HOME" "$apictl" top node a
+	expect 'logs shop-1 -n shop -f' env "PATH=$HOME" "$apictl" logs shop-1 -n shop -f
+	expect 'logs -l app=shop' env "PATH=$HOME" "$apictl" logs -l app=shop
+	fails env "PATH=$HOME" "$apictl" logs api/none
 }
 
 test_mistakes_are_named() {
