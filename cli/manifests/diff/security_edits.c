@@ -246,7 +246,7 @@ static void entries_compare(struct edit *e)
 	}
 }
 
-/* ---- consumers and the deny list ---- */
+/* ---- consumers ---- */
 
 /* Returns whether `fresh` still has each element of a list, or each member of an object. */
 static bool parts_are_kept(const struct json *old, const struct json *fresh)
@@ -292,27 +292,6 @@ static void consumers_compare(const struct edit *e)
 	}
 }
 
-static const char *denial_text(struct arena *a, const struct json *entry, const struct json *value)
-{
-	return arena_printf(a, "%s %s", json_get_str(entry, "claim"), json_text(a, value));
-}
-
-static void deny_compare(const struct edit *e)
-{
-	struct map known = { 0 };
-
-	json_foreach (entry, e->old.security.deny)
-		json_foreach (value, json_get(entry, "values"))
-			map_set(e->a, &known, span_of(denial_text(e->a, entry, value)), &known);
-	json_foreach (entry, e->fresh.security.deny)
-		json_foreach (value, json_get(entry, "values"))
-			if (!map_get(&known, span_of(denial_text(e->a, entry, value))))
-				lockout_warn(e, "CallerLockedOut", "spec.deny",
-					arena_printf(e->a,
-						"lists %.200s now, so that caller gets 403; check that this is intended",
-						denial_text(e->a, entry, value)));
-}
-
 /* ---- the whole Security ---- */
 
 static struct side side_read(const struct version *v, const char *name)
@@ -333,7 +312,6 @@ void security_edits_warn(
 
 	if (!e.old.ref.name || !e.fresh.ref.name)
 		return;
-	deny_compare(&e);
 	if (e.old.security.type != e.fresh.security.type)
 		lockout_warn(&e, "CallerLockedOut", "spec.type",
 			"has changed, so the former credentials are refused; add a second Security instead");
@@ -349,7 +327,8 @@ void security_edits_warn(
 bool security_edits_know_field(const char *field)
 {
 	static const char consumer[] = "consumers[].";
-	/* These are compared without a table, except for a plan, which locks nobody out. */
+	/* These are compared without a table, except for a plan, which locks nobody out, and the
+	 * deny list, whose only purpose is to do so. */
 	static const char *const others[] = { "type", "deny[].claim", "deny[].values",
 		"consumers[].name", "consumers[].plan" };
 

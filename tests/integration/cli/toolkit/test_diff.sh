@@ -141,7 +141,7 @@ s/PUBLISHED/DEPRECATED/|
 s/b000/c000/|CallerLockedOut
 s/\[b000[0-9]*/&, c000000000000000000000000000000000000000000000000000000000000000/|
 s/name: billing/&, scopes: [read]/|
-s/type: apiKey/&\n  deny: [{claim: sub, values: [billing]}]/|CallerLockedOut
+s/type: apiKey/&\n  deny: [{claim: sub, values: [billing]}]/|
 s/600/599/|LimitLowered
 s/600/601/|
 s/: min/: hour/|LimitLowered
