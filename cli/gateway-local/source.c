@@ -138,7 +138,7 @@ int source_compile(struct arena *a, struct source *s, const char *dir, struct js
 	if (manifests.n == 0)
 		return documents_compile(s, dir);
 	manifests_check(a, &manifests, TOOLKIT_ERROR, &diagnostics);
-	(void)apis_check(a, &manifests, false, &diagnostics);
+	(void)apis_check(a, &manifests, OBJECTS_IGNORED, &diagnostics);
 	report_print(a, &diagnostics);
 	return diagnostics.errors > 0 ? EXIT_FAILURE
 				      : manifests_compile(a, s, &manifests, dir, env);

@@ -17,6 +17,7 @@
 #include "cli/manifests/consumer_keys.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/parts.h"
+#include "cli/manifests/references.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/setting.h"
 #include "gateway/core/http/members.h"
@@ -43,6 +44,7 @@ struct api_checker {
 	struct member_paths member_paths; /* empty unless it is a member that compiles */
 	const char *namesake; /* the operator's message about a backend with the API's name */
 	struct json *notes;   /* a set, as the keys of an object; NULL if objects are not checked */
+	bool is_complete;     /* as in struct manifest_set */
 };
 
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
@@ -184,7 +186,9 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
 	backends_check(k, contract, in.n_endpoints == k->in.n_endpoints);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
-		if (!str_eq(d->code, "GuardCannotBeMet") && !str_eq(d->code, "PlanNotFound"))
+		/* In complete files, plans are checked at their Security. */
+		if (!str_eq(d->code, "GuardCannotBeMet") &&
+			!str_eq(d->code, k->is_complete ? "DefaultSecurityUsed" : "PlanNotFound"))
 			continue;
 		r.document = arena_dup(r.a, d->document);
 		reader_warn(&r, d->code, (struct place){ .path = arena_dup(r.a, d->path) }, "%s",
@@ -263,6 +267,14 @@ static bool problem_is_certain(const struct inputs *in, const struct problem *p)
 	       (str_eq(p->reason, REASON_REF_NOT_PERMITTED) && controller_config_is_given(in));
 }
 
+/* Returns whether references_check_api has a warning for the problem. */
+static bool problem_is_missing_reference(const struct problem *p)
+{
+	return (str_eq(p->reason, REASON_SECURITY_NOT_FOUND) ||
+		       str_eq(p->reason, REASON_POLICY_NOT_FOUND)) &&
+	       !strstr(p->message, "APIPolicy");
+}
+
 static void problem_report(struct api_checker *k, const struct problem *p)
 {
 	const struct inputs *in = &k->in;
@@ -273,7 +285,8 @@ static void problem_report(struct api_checker *k, const struct problem *p)
 		str_eq(p->reason, REASON_DEFINITION_NOT_FOUND) ||
 		str_eq(p->message, diagnostics_errors(k->r.a, &in->scan.diagnostics)) ||
 		(str_eq(p->reason, REASON_SECURITY_NOT_FOUND) &&
-			strstr(p->message, DEFAULT_SECURITY)))
+			strstr(p->message, DEFAULT_SECURITY)) ||
+		(k->is_complete && problem_is_missing_reference(p)))
 		return;
 	if (str_eq(p->reason, REASON_INTERCEPTOR))
 		reader_refuse(&k->r, "InterceptorNotSupported", k->place, "%s", p->message);
@@ -358,7 +371,8 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 {
 	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
 		.place = manifest_place(set->a, m),
-		.notes = set->notes };
+		.notes = set->notes,
+		.is_complete = set->is_complete };
 	const bool has_image = !str_empty(json_str(json_path(m->object, "spec", "image", NULL)));
 	const struct cluster *c = api_resolve(set->a, set, m, &k.in, ret);
 	const bool is_valid =
@@ -374,6 +388,8 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	name_check(&k, c);
 	member_paths_check(&k, members);
 	drain_check(&k);
+	if (k.is_complete)
+		references_check_api(&k.r, k.place, c, &k.in);
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
 			"its settings are not checked; save the service's document beside the manifest");
@@ -398,10 +414,20 @@ static void shared_gateway_check(
 		problem_report(&k, p);
 }
 
-size_t apis_check(struct arena *a, const struct vec *manifests, bool with_objects,
+static void security_check(
+	struct manifest_set *set, const struct manifest *m, struct toolkit_diagnostics *ret)
+{
+	struct reader r = { .a = set->a, .diagnostics = ret, .document = m->file };
+
+	references_check_security(&r, cluster_for(set, ref_of(m->object).ns), m);
+}
+
+size_t apis_check(struct arena *a, const struct vec *manifests, enum object_check objects,
 	struct toolkit_diagnostics *ret)
 {
-	struct manifest_set set = { a, manifests, .notes = with_objects ? json_object(a) : NULL };
+	struct manifest_set set = { a, manifests,
+		.notes = objects == OBJECTS_IGNORED ? NULL : json_object(a),
+		.is_complete = objects == OBJECTS_COMPLETE };
 	struct vec members = { 0 };
 	size_t n = 0;
 
@@ -412,8 +438,26 @@ size_t apis_check(struct arena *a, const struct vec *manifests, bool with_object
 		} else if (ref_of(m->object).kind == KIND_SHARED_GATEWAY &&
 			   ref_of(m->object).name) {
 			shared_gateway_check(&set, m, ret);
+		} else if (ref_of(m->object).kind == KIND_SECURITY && set.is_complete) {
+			security_check(&set, m, ret);
 		}
 	json_foreach (note, set.notes)
 		vec_add(a, &ret->notes, arena_printf(a, "note: %s", json_key(note)));
 	return n;
+}
+
+void loose_documents_check_references(struct arena *a, const struct vec *manifests,
+	const struct toolkit_scan *scan, struct toolkit_diagnostics *ret)
+{
+	struct manifest_set set = { .a = a, .manifests = manifests };
+	struct reader r = { .a = a,
+		.diagnostics = ret,
+		.document =
+			scan->n_documents == 1 ? scan->documents[0].document : "the documents" };
+	const char *ns = NULL;
+
+	vec_foreach (const struct manifest *, m, manifests)
+		ns = ns ? ns : ref_of(m->object).ns;
+	references_check_documents(
+		&r, cluster_for(&set, ns), ns ? ns : CLUSTER_DEFAULT_NAMESPACE, scan);
 }

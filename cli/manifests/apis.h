@@ -7,10 +7,18 @@
 #include "cli/manifests/manifest.h"
 #include "lib/base/map.h"
 
+/* How apis_check treats the objects that APIs refer to. */
+enum object_check {
+	OBJECTS_IGNORED,
+	OBJECTS_OPTIONAL, /* they are checked, and a missing one produces a note */
+	OBJECTS_COMPLETE, /* a missing Security, RateLimiting or plan produces a warning instead */
+};
+
 struct manifest_set {
 	struct arena *a;
 	const struct vec *manifests;
 	struct json *notes; /* a set of strings, or NULL to collect no notes */
+	bool is_complete;   /* OBJECTS_COMPLETE applies */
 	/* The other members are filled on first use. */
 	struct manifest_index index;
 	const struct namespaces *namespaces;
@@ -27,9 +35,13 @@ struct vec files_sort(struct arena *a, const struct vec *files, struct vec *mani
 const struct cluster *api_resolve(struct arena *a, struct manifest_set *set,
 	const struct manifest *api, struct inputs *ret, struct toolkit_diagnostics *d);
 
-/* Checks the documents and settings of each API, and returns the number of APIs. If with_objects is
- * set, referenced objects are checked too, and a missing one produces a note. */
-size_t apis_check(struct arena *a, const struct vec *manifests, bool with_objects,
+/* Checks the documents and settings of each API, and returns the number of APIs. */
+size_t apis_check(struct arena *a, const struct vec *manifests, enum object_check objects,
 	struct toolkit_diagnostics *ret);
+
+/* Does for the documents of no API what OBJECTS_COMPLETE does for an API. They belong to the first
+ * namespace that a manifest names. */
+void loose_documents_check_references(struct arena *a, const struct vec *manifests,
+	const struct toolkit_scan *scan, struct toolkit_diagnostics *ret);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "cli/manifests/apis.h"
 #include "cli/manifests/diff/compare.h"
@@ -92,6 +93,53 @@ static void scan_print(const struct toolkit_scan *scan)
 	print_names("names throttling tier: ", &scan->tiers);
 }
 
+static size_t securities_and_limits_count(const struct vec *manifests)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct manifest *, m, manifests)
+		n += ref_of(m->object).kind == KIND_SECURITY ||
+		     ref_of(m->object).kind == KIND_RATE_LIMITING;
+	return n;
+}
+
+/* Returns the path as one argument of a shell's command. */
+static const char *path_for_shell(struct arena *a, const char *path)
+{
+	static const char plain[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-+./";
+	struct str s;
+
+	if (!path[strspn(path, plain)])
+		return path;
+	str_init(&s, a, strlen(path) * strlen("'\\''") + sizeof("''"));
+	str_addc(&s, '\'');
+	for (const char *c = path; *c; c++)
+		if (*c == '\'')
+			str_add(&s, "'\\''");
+		else
+			str_addc(&s, *c);
+	str_addc(&s, '\'');
+	return s.ptr;
+}
+
+/* Prints the command that checks the output of each kustomization among the files. */
+static void kustomizations_note(
+	struct arena *a, const struct file_options *o, const struct vec *files)
+{
+	vec_foreach (const struct toolkit_document *, file, files) {
+		const char *slash = strrchr(file->name, '/');
+		const char *name = slash ? slash + 1 : file->name;
+		const char *folder =
+			slash ? arena_dupn(a, file->name, (size_t)(slash - file->name)) : ".";
+
+		if (str_eq(name, "kustomization.yaml") || str_eq(name, "kustomization.yml"))
+			(void)fprintf(stderr,
+				"note: %s is not applied; to check its result, run: kubectl kustomize %s | %s check -\n",
+				file->name, path_for_shell(a, folder), o->program);
+	}
+}
+
 /* Checks the documents that no API uses, then the manifests, and then each API with its documents.
  * Prints the diagnostics, and returns an exit status. */
 static int files_check(struct arena *a, const struct file_options *o, const struct vec *files)
@@ -103,7 +151,7 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 	const struct vec documents_and_overlays = files_sort(a, files, &manifests, &found);
 	const struct json *policies;
 	struct toolkit_scan scan;
-	size_t apis;
+	size_t apis, others;
 	int status;
 
 	in = overlay_files_apply(a, &documents_and_overlays);
@@ -118,8 +166,11 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 	reader_add_all(&r, &scan.diagnostics, true);
 	found.notes = scan.diagnostics.notes;
 	changes_note(a, "the documents", &scan.changes, &found);
+	if (o->is_complete && scan.n_documents > 0)
+		loose_documents_check_references(a, &manifests, &scan, &found);
 	manifests_check(a, &manifests, TOOLKIT_WARNING, &found);
-	apis = apis_check(a, &manifests, true, &found);
+	apis = apis_check(
+		a, &manifests, o->is_complete ? OBJECTS_COMPLETE : OBJECTS_OPTIONAL, &found);
 	for (size_t i = 0; i < o->n_paths; i++)
 		broken_links_warn(a, o->paths[i], &found);
 	status = diagnostics_report(a, o, &found);
@@ -127,10 +178,15 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 		scan_print(&scan);
 	if (format_is_text(o) && apis > 0)
 		(void)printf("APIs in manifests: %zu\n", apis);
+	others = securities_and_limits_count(&manifests);
+	if (format_is_text(o) && apis == 0 && others > 0)
+		(void)printf("Securities and RateLimitings in manifests: %zu\n", others);
 	/* Do not report success if the files contained nothing to check. */
-	if (files->n > 0 && in.n_documents + apis == 0 && !policies && status == EXIT_SUCCESS)
-		return fail(o, &(struct err){ .code = ERR_INVALID,
-				       .msg = "found no OpenAPI document and no API" });
+	if (files->n > 0 && in.n_documents + apis + others == 0 && !policies &&
+		status == EXIT_SUCCESS)
+		return fail(o,
+			&(struct err){ .code = ERR_INVALID,
+				.msg = "found no OpenAPI document, API, Security or RateLimiting" });
 	return status;
 }
 
@@ -147,6 +203,7 @@ int command_check(struct arena *a, const struct file_options *o)
 		if (!path_files_read(a, o->paths[i], &files, &err))
 			read_status = fail(o, &err);
 	status = files_check(a, o, &files);
+	kustomizations_note(a, o, &files);
 	return read_status ? read_status : status;
 }
 

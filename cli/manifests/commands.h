@@ -25,6 +25,7 @@ struct file_options {
 	const char *format;   /* NULL means text */
 	bool strict;	      /* warnings also cause EXIT_WRONG */
 	const char *document; /* for `learn`: selects one of the API's documents; may be NULL */
+	bool is_complete;     /* for `check`: the files must have each Security and RateLimiting */
 };
 
 bool format_is_known(const struct file_options *o);

@@ -44,9 +44,10 @@ static const char help[] =
 	"      compile reads it with --bundle FILE instead of --swagger\n"
 	"  toolkit listeners --out DIR [--conf FILE]\n"
 	"      write a contract.json without APIs, with which a shared gateway starts\n"
-	"  toolkit check FILE|DIR|-... [--format text|json|sarif|github] [--strict]\n"
+	"  toolkit check FILE|DIR|-... [--format text|json|sarif|github] [--strict] [--complete]\n"
 	"      say what is wrong with documents and which objects they name; files may be\n"
-	"        Kubernetes manifests; with --strict a warning fails, too\n"
+	"        Kubernetes manifests; with --strict a warning fails, too; --complete warns of each\n"
+	"        Security, RateLimiting or plan that the files lack\n"
 	"  toolkit diff OLD NEW [--strict] [--format text|json|sarif|github]\n"
 	"        name the changes that break callers, and fail if there are any; OLD and NEW are\n"
 	"        documents, manifests, or folders with both\n"
@@ -90,6 +91,7 @@ struct options {
 	const char *format;
 	const char *strict;
 	const char *document;
+	const char *complete;
 	enum reach reach;
 	bool is_for_laptop;
 };
@@ -109,12 +111,13 @@ static bool parse(int argc, char **argv, struct options *ret)
 		{ "strict", no_argument, NULL, 't' },
 		{ "bundle", required_argument, NULL, 'b' },
 		{ "document", required_argument, NULL, 'd' },
+		{ "complete", no_argument, NULL, 'm' },
 		{ 0 },
 	};
-	static const char letters[] = "scpoekuwftbd";
+	static const char letters[] = "scpoekuwftbdm";
 	const char **at[] = { &ret->swagger, &ret->conf, &ret->policy, &ret->out, &ret->expect,
 		&ret->contract, &ret->url, &ret->wait, &ret->format, &ret->strict, &ret->bundle,
-		&ret->document };
+		&ret->document, &ret->complete };
 	int c;
 
 	while ((c = getopt_long(argc, argv, "", longs, NULL)) != -1) {
@@ -345,7 +348,7 @@ static int files_command(struct arena *a, int argc, char **argv, files_command_f
 		return misuse(
 			"check takes no --conf or --policy; toolkit build checks documents with them");
 	return run(a, &(struct file_options){ "toolkit", argv + optind, (size_t)(argc - optind),
-			      o.format, o.strict != NULL, o.document });
+			      o.format, o.strict != NULL, o.document, o.complete != NULL });
 }
 
 static int show(struct arena *a, int argc, char **argv)

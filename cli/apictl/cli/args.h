@@ -100,6 +100,7 @@ struct args {
 	bool follow;
 	bool dry_run;
 	bool strict;
+	bool complete;
 	bool fail_on_breaking;
 
 	/* logs */

@@ -277,7 +277,7 @@ const struct command commands[] = {
 		.verb = "check",
 		.run = files_check_run,
 		.run_all = check_run,
-		.flags = "format strict manifests all-namespaces",
+		.flags = "format strict complete manifests all-namespaces",
 		.takes_words = true,
 		.arguments = "[-f] FILE|FOLDER|-... | -A",
 		.about = "find what the operator would refuse or warn about",
@@ -285,7 +285,7 @@ const struct command commands[] = {
 			"instead, and also lists the calls that an upgrade to this version changes. That needs an\n"
 			"administrator's permission to read, and changes nothing.\n"
 			"FORMAT is text, json, sarif or github.\n\n"
-			"  apictl check apis/ --strict\n  apictl check -A",
+			"  apictl check apis/ --complete --strict\n  apictl check -A",
 	},
 	{
 		.verb = "diff",

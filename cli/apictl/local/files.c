@@ -9,8 +9,9 @@ static bool files_run(struct cli *cli, const struct args *args, files_command_fn
 
 	vec_foreach (char *, path, &args->names)
 		paths[path_i] = path;
-	cli->status = run(cli->arena, &(struct file_options){ "apictl", paths, args->names.n,
-					      args->format, args->strict, args->document });
+	cli->status = run(
+		cli->arena, &(struct file_options){ "apictl", paths, args->names.n, args->format,
+				    args->strict, args->document, args->complete });
 	return true;
 }
 

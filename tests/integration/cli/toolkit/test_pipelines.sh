@@ -9,9 +9,16 @@ page=$PWD/docs/how-to/from-staging-to-production.md
 # shellcheck disable=SC2016 # the backticks are Markdown fences
 documented() { TMPDIR=$TMP bash -eo pipefail -c "$(sed -n '/^### Before the merge/,/^```$/p' "$page" | sed '1,/^```sh/d' | sed -n "$1p")"; }
 
+# object KIND NAME SPEC
+object() { printf -- '---\n{apiVersion: wso2.com/v1alpha1, kind: %s, metadata: {name: %s}, spec: %s}\n' "$@"; }
+
 test_the_documented_commands_pass_and_fail() {
 	repository
 	git update-ref refs/remotes/origin/main HEAD
+	fails_with 1 'the files have no Security "staff"' documented 1
+	object Security staff '{type: JWT, issuer: "https://login.test"}' >apis/securities.yaml
+	object Security key '{type: apiKey, consumers: []}' >>apis/securities.yaml
+	sed -i 's|api.yaml|&, apis/securities.yaml|' kustomization.yaml
 	documented 1,3
 	echo 'x-wso2-typo: 1' >>apis/store.yaml
 	fails_with 1 'apis/store.yaml:23: warning' documented 1
@@ -30,6 +37,73 @@ test_the_documented_diff_passes_a_rise_of_the_version() {
 	git add . && git -c user.name=test -c user.email=test@example.com commit -qm second
 	sed -i 's/version: v1/version: 1.1.0/' apis/store.yaml
 	TARGET=HEAD documented 3
+}
+
+test_the_documented_patch_keeps_the_other_rules() {
+	repository
+	sed -i 's|replicas: 1|operations: [{match: "PUT /orders/{id}", timeoutSeconds: 5}]|' api.yaml
+	# shellcheck disable=SC2016 # the backticks are a Markdown fence
+	sed -n '/^patches:/,/^```/p' "$page" | sed '$d' >>kustomization.yaml
+	same 'PUT /orders/{id},GET /search' "$(kubectl kustomize . | sed -n 's/.* match: //p' | paste -sd,)"
+	kubectl kustomize . | apictl check - --strict
+}
+
+test_a_kustomization_gets_the_command_that_checks_it() {
+	repository
+	mkdir "../it's base" && cp -r api.yaml apis kustomization.yaml "../it's base"
+	apictl check "../it's base" >output 2>&1 || true
+	same 'APIs in manifests: 1' "$(bash -c "$(sed -n 's/^note: .*kustomization.yaml is not applied.*run: //p' output)" | tail -1)"
+	fails grep kustomize <(apictl check apis 2>&1)
+}
+
+test_securities_and_limits_can_be_checked_alone() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	object RateLimiting pro '{type: subscription, requestCount: {limit: 5}, timeUnit: day}' >plans.yaml
+	object Security customers "{type: apiKey, consumers: [{name: acme, plan: pro, keySha256: [$(printf 'a%063d' 0)]}]}" >customers.yaml
+	fails_with 0 'Securities and RateLimitings in manifests: 1' apictl check plans.yaml --strict
+	apictl check customers.yaml --strict
+	apictl check . --complete --strict
+	fails_with 1 'Security customers: the files have no RateLimiting "pro"' apictl check customers.yaml --complete --strict
+	sed -i s/day/fortnight/ plans.yaml
+	fails_with 1 fortnight apictl check plans.yaml
+}
+
+test_complete_files_have_each_security_limit_and_plan() {
+	local edit codes
+	cd "$(mktemp -d -p "$TMP")" || return
+	{
+		object API shop '{backends: [{url: "http://b"}], security: [customers], rateLimits: [burst], portal: {plans: [{name: Gold}]},
+			routes: [{path: /*}, {path: /admin/*, security: [staff], rateLimits: [10kPerMin]}]}'
+		object API followed '{definition: {fromService: app}, basePath: /app, publishedVersion: v1, security: [default-security-jwt]}'
+		object API described '{definition: {configmapName: described}, backends: [{url: "http://b"}], basePath: /d}'
+		echo "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: described}, data: {a.yaml: '{openapi: 3.0.0, info: {title: D, version: v1},
+			components: {securitySchemes: {staff: {type: http, scheme: bearer}}},
+			paths: {/a: {get: {security: [staff: []], x-wso2-throttling-tier: Unlimited}}}}'}}"
+		object Security customers "{type: apiKey, consumers: [{name: acme, plan: pro, keySha256: [$(printf 'a%063d' 0)]}]}"
+		object Security staff '{type: JWT, issuer: "https://login.test", audience: shop}'
+		object RateLimiting burst '{type: advance, requestCount: {limit: 5}, timeUnit: sec}'
+		object RateLimiting pro '{type: subscription, requestCount: {limit: 5}, timeUnit: day}'
+		object APIPolicy company '{overrides: {rateLimits: [company-wide]}}'
+	} >all.yaml
+	apictl check all.yaml --complete --strict
+	while IFS='|' read -r edit codes; do
+		sed "$edit" all.yaml >edited.yaml
+		fails apictl check edited.yaml --complete --strict
+		same "$edit $codes" "$edit $(apictl check edited.yaml --complete --format json | jq -r '[.diagnostics[].code] | join(",")')"
+		[[ $edit == *plan:* ]] || apictl check edited.yaml --strict
+	done <<'END'
+s/\[customers/[custmers/|SecurityNotFound
+s/\[staff\]/[stuff]/|SecurityNotFound
+s/\[default-security-jwt/[custmers/|SecurityNotFound
+s/staff: /stuff: /;s/components: .*//|SecurityNotFound
+s/staff: /stuff: /|DefaultSecurityUsed
+s/\[burst/[brust/|PolicyNotFound
+s/10kPerMin/ten/|PolicyNotFound
+s/Unlimited/ten/|PolicyNotFound
+s/Unlimited/pro/|PolicyNotFound
+s/Gold/golf/|PlanNotFound
+s/plan: pro/plan: por/|PlanNotFound
+END
 }
 
 test_check_finds_what_a_shared_gateway_refuses() {
@@ -307,7 +381,7 @@ test_a_file_with_only_comments_has_no_objects() {
 		same "$(toolkit check old 2>&1)" "$(toolkit check new 2>&1)"
 		same "" "$(toolkit diff old new --strict 2>&1)"
 		apictl explain -f new | grep /status
-		fails_with 1 'found no OpenAPI document and no API' toolkit check new/old.yaml
+		fails_with 1 'found no OpenAPI document, API' toolkit check new/old.yaml
 	done
 	: >new/old.yaml
 	fails_with 1 'new/old.yaml: the file is empty' toolkit check new
