@@ -111,7 +111,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .read = definitions_read, .need = definitions_need },
 	{ OF_API, .need = documents_need, .finish = documents_apply },
 	{ OF_API, .read = securities_read, .need = securities_need, .finish = securities_record },
-	{ OF_ALL, .check = expiry_check },
+	{ OF_ALL, .check = expiry_check, .finish = expiry_record },
 	{ OF_API, .need = issuers_need, .check = issuers_check, .finish = issuers_record },
 	{ OF_API, .check = pending_keys_check },
 	{ OF_API, .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },

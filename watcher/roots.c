@@ -65,7 +65,8 @@ static bool certificate_expires(const struct json *object)
 	const char *reason =
 		json_get_str(status_condition(object, COND_CERTIFICATES_VALID), "reason");
 
-	return str_eq(reason, REASON_CERT_EXPIRES_SOON) || str_eq(reason, REASON_CERT_EXPIRED);
+	return str_eq(reason, REASON_CERT_EXPIRES_SOON) || str_eq(reason, REASON_CERT_EXPIRED) ||
+	       json_path(object, "status", STATUS_EXPIRING_SECRET, NULL);
 }
 
 static bool policy_is_pending(const struct json *object)

@@ -9,6 +9,8 @@
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/members.h"
+#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/cert.h"
@@ -227,6 +229,16 @@ static struct check ingress_pair_check(const struct inputs *in)
 	return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_INVALID_SECRET,
 		PATIENCE_NONE, "Secret \"%s\" of the Ingress: %s", in->conf.ingress.tls_secret,
 		err.msg);
+}
+
+void expiry_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+{
+	if (in->host_certificates.n == 0)
+		return;
+	const struct expiry e = first_expiry(in);
+
+	if (e.dates.not_after > 0 && validity_warning_s(e.dates) <= in->world->now_s)
+		json_set_str(p->arena, p->status, STATUS_EXPIRING_SECRET, e.name);
 }
 
 struct check expiry_check(const struct inputs *in)

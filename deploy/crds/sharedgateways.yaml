@@ -296,6 +296,7 @@ spec:
                   type: integer
                   format: int64
                   description: The spec.replicas that the gateway was deployed with.
+                expiringSecret: {type: string, description: "With hosts, the Secret whose certificate expires first. Present only if that is soon or has happened."}
                 memberCount: {type: integer, description: The number of APIs that the gateway serves.}
                 usedPercent:
                   type: object

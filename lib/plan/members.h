@@ -12,6 +12,9 @@
 /* In a SharedGateway's status: how much of each of its limits the members use. */
 #define STATUS_USED_PERCENT "usedPercent"
 
+/* In the status of one with hosts: a Secret whose certificate expires soon or has expired. */
+#define STATUS_EXPIRING_SECRET "expiringSecret"
+
 struct arena;
 struct json;
 
