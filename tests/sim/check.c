@@ -19,6 +19,7 @@
 #include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/hosts.h"
 #include "tests/sim/members.h"
 #include "tests/sim/releases.h"
 #include "tests/sim/script.h"
@@ -134,6 +135,7 @@ static bool orphan_is_needed(struct sim *s, struct ref ref)
 void check_change(struct sim *s, const struct change *c)
 {
 	members_check_change(s, c);
+	hosts_check_change(s, c);
 	if (c->after)
 		check_generations(s, c);
 	if (!c->after && object_is_orphan(c->before) && orphan_is_needed(s, c->ref))

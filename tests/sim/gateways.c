@@ -7,6 +7,7 @@
 #include "api-svc/stage/stage.h"
 #include "api-svc/workload/workload.h"
 #include "lib/api/gateway_pod.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -165,6 +166,17 @@ static const char *template_prefix(struct arena *a, const struct json *template)
 	return pod_stage_secret(template);
 }
 
+/* Returns the spec of a template's pods. The operator reads a pod's hosts from its container. */
+static const struct json *pod_spec(struct arena *a, const struct json *template)
+{
+	const struct json *spec = json_get(template, "spec");
+	const struct json *container = json_first(json_get(spec, "containers"));
+
+	if (pod_variable(template, json_get_str(container, "name"), HOST_LIST_VARIABLE))
+		return spec;
+	return json_format(a, "{'volumes':%j}", json_get(spec, "volumes"));
+}
+
 void gateways_create(struct sim *s, const struct json *deployment)
 {
 	const struct json *template = json_path(deployment, "spec", "template", NULL);
@@ -178,11 +190,10 @@ void gateways_create(struct sim *s, const struct json *deployment)
 		(void)!k.create(k.self, s->arena,
 			json_format(s->arena,
 				"{'apiVersion':'v1','kind':'Pod','metadata':{'name':%s,'namespace':%s,'labels':%j,"
-				"'ownerReferences':[{'kind':'Deployment','name':%s,'uid':%s}]},'spec':{'volumes':%j}}",
+				"'ownerReferences':[{'kind':'Deployment','name':%s,'uid':%s}]},'spec':%j}",
 				arena_printf(s->arena, "%s-%s-%d", prefix, meta_uid(deployment), i),
 				owner.ns, json_path(template, "metadata", "labels", NULL),
-				owner.name, meta_uid(deployment),
-				json_path(template, "spec", "volumes", NULL)),
+				owner.name, meta_uid(deployment), pod_spec(s->arena, template)),
 			kubelet, NULL, &ignored);
 }
 

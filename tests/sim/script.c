@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/sim/hosts.h"
 #include "tests/sim/platform.h"
 #include "tests/sim/releases.h"
 #include "tests/sim/sim.h"
@@ -541,5 +542,9 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 	}
 	if (s->script % 3 == 1)
 		releases_plan(s, u.now_us);
-	return s->script >= SCRIPT_FIRST_WITH_PLATFORM ? plan_platform(&u) : u.now_us;
+	if (s->script < SCRIPT_FIRST_WITH_PLATFORM)
+		return u.now_us;
+	const int64_t end_us = plan_platform(&u);
+
+	return s->script % 16 == 7 ? hosts_plan(s, end_us) : end_us;
 }

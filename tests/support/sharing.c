@@ -242,7 +242,12 @@ void sharing_add_pod(struct served *s, const char *name, bool is_ready, const ch
 				"{'apiVersion':'v1','kind':'Pod','metadata':{'namespace':'shop','name':%s,'labels':%j},"
 				"'status':{'podIP':'192.0.2.2','conditions':[{'type':'Ready','status':%s}]}}",
 				name, labels, is_ready ? "True" : "False")));
-	json_set(a, cluster.reports, name, json_format(a, report));
+	sharing_set_report(s, name, report);
+}
+
+void sharing_set_report(struct served *s, const char *pod, const char *report)
+{
+	json_set(s->arena, cluster.reports, pod, json_format(s->arena, report));
 }
 
 /* ---- objects ---- */

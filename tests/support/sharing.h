@@ -31,6 +31,9 @@ void sharing_block_reports(bool are_blocked);
 /* Adds a pod of "team" that has another template, and always sends this report. */
 void sharing_add_pod(struct served *s, const char *name, bool is_ready, const char *report);
 
+/* Makes an existing pod always send this report. */
+void sharing_set_report(struct served *s, const char *pod, const char *report);
+
 /* Writes a Security's compiled policy, as security-svc does. */
 void sharing_put_security(struct served *s, const char *name, const char *policy);
 

@@ -1,7 +1,7 @@
 /* The hosts of a SharedGateway and of its members. */
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/msg.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -281,6 +281,28 @@ static void urls_have_the_first_exact_host(void **state UNUSED)
 	}
 }
 
+static bool event_has(struct served *s, const char *subject, const char *text)
+{
+	vec_foreach (const struct bus_message *, m, &s->memory.published)
+		if (str_eq(m->subject, subject) && memmem(m->data, m->n, text, strlen(text)))
+			return true;
+	return false;
+}
+
+static void events_have_the_present_host(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = company_new(a, "['www.example']");
+
+	hosts_set(s, "store", "['api.example','www.example']");
+	sharing_settle(s);
+	assert_true(event_has(s, "evt.deploy.ready.shop.store", "[\"https://api.example/v1\"]"));
+	s->memory.published.n = 0;
+	list_set(s, WWW);
+	sharing_settle(s);
+	assert_true(event_has(s, "evt.deploy.exposed.shop.store", "[\"https://www.example/v1\"]"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -294,6 +316,7 @@ int main(void)
 		cmocka_unit_test(a_member_leaves_its_gateway_and_its_hosts_in_one_edit),
 		cmocka_unit_test(a_host_that_allowed_hosts_refuses_affects_only_itself),
 		cmocka_unit_test(urls_have_the_first_exact_host),
+		cmocka_unit_test(events_have_the_present_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
