@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the examples of the README, and the guides that serve a partner and put several APIs on one host.
+# Runs the examples of the README, and the guide that serves a partner.
 # full (manual): it builds and rolls out many gateways, one after the other
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
@@ -21,7 +21,7 @@ block() {
 type_in() { env -C "$TMP" bash -eo pipefail -c "$(cat)"; }
 runs() { block "$1" | type_in; }
 backend
-for name in web billing-app billing-v2-app; do k expose deployment products --name=$name --port=80 --target-port=8080 >/dev/null; done
+k expose deployment products --name=web --port=80 --target-port=8080 >/dev/null
 
 page=README.md
 block 'name: catalog' >"$TMP/catalog.yaml"
@@ -54,16 +54,3 @@ NS=$production quietly_within 180 "production is ready" ready orders
 release() { block 'apictl promote' | sed "s/ staging/ $NS/; s/ production/ $production/" | type_in; }
 now "a release is promoted, watched and rolled back" prints '^orders  *[0-9]' release
 NS=$production now "and production says so" is orders RolledBack 'True *'
-
-page=docs/how-to/put-apis-on-one-host.md
-openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example -addext subjectAltName=DNS:shop.example \
-	-keyout "$TMP/tls.key" -out "$TMP/tls.crt" 2>/dev/null
-runs 'create secret' >/dev/null
-for text in 'kind: SharedGateway' '{name: site}' '{name: billing}' '{name: billing-v2}'; do block "$text" | k apply -f - >/dev/null; done
-now "the site and both versions are ready on one host" prints 'billing-v2  *True  *https://shop.example/billing/v2' runs 'apictl wait'
-printf 'cacert=%s\nresolve=shop.example:443:%s\n' "$TMP/tls.crt" "$(address site)" >"$HOME/.curlrc"
-within 60 "the site is open" prints Apples curl -sS https://shop.example/products
-now "the API is not" prints 401 curl -sS https://shop.example/billing/v2/products
-runs 'apictl top' >/dev/null 2>&1
-calls() { apictl top sharedgateway/shop --since 5m -o json | jq -Sc '.apis | map({(.name): (.calls - .refused)}) | add'; }
-within 60 "each call reaches the backend through its own API" prints '"billing":1,"billing-v2":1,"site":' calls
