@@ -1,5 +1,6 @@
 #include "security-svc/compile.h"
 
+#include "lib/api/caller/expiry.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/api/portal.h"
@@ -396,9 +397,10 @@ void compile(struct arena *a, const struct world *w, const struct security *s, s
 {
 	struct compiler c = { .arena = a, .world = w, .out = ret, .findings = f };
 
-	*ret = (struct compiled){
-		.policy = { .type = s->type, .deny = s->deny, .consumers = s->consumers.valid }
-	};
+	*ret = (struct compiled){ .policy = { .type = s->type,
+					  .deny = s->deny,
+					  .consumers =
+						  expiry_apply(a, s->consumers.valid, w->now_s) } };
 	if (s->consumers.valid)
 		return;
 	str_init(&c.problems, a, MAX_PROBLEMS);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lib/api/caller/deny.h"
+#include "lib/api/caller/expiry.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -167,7 +168,8 @@ const char *outdated_policy(const struct world *w, const struct security *s, str
 		policy.deny = s->deny;
 	if (policy.type == SECURITY_APIKEY && s->type == SECURITY_APIKEY &&
 		(policy.consumers || s->consumers.valid))
-		policy.consumers = consumers_merge(a, policy.consumers, &s->consumers);
+		policy.consumers = expiry_apply(
+			a, consumers_merge(a, policy.consumers, &s->consumers), w->now_s);
 	return json_canonical(a, security_policy_json(a, &policy));
 }
 

@@ -1,6 +1,9 @@
 #include "security-svc/security.h"
 
+#include <sys/param.h>
+
 #include "lib/api/access/bus.h"
+#include "lib/api/caller/expiry.h"
 #include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -197,11 +200,18 @@ static void bus_certificates_add(const struct world *w, struct compiled *c)
 	vec_add(w->arena, &c->certs, dates);
 }
 
-/* No watch reports that a certificate reaches one of its dates. */
-static void requeue_for_dates(struct plan *p, const struct compiled *c)
+enum {
+	LONGEST_REVISIT_S = 365 * 24 * 3600, /* the status cannot store the end of 9999-12-31 */
+};
+
+/* No watch reports that a certificate or a consumer reaches one of its dates. */
+static void requeue_for_dates(struct plan *p, const struct security *s, const struct compiled *c)
 {
 	int64_t now = p->world->now_s;
 
+	json_foreach (consumer, s->consumers.valid)
+		if (expiry_of(consumer) != INT64_MAX)
+			plan_revisit(p, MIN(expiry_of(consumer) - now, LONGEST_REVISIT_S));
 	vec_foreach (const struct compiled_cert *, cert, &c->certs) {
 		const int64_t moments[] = { cert->not_before, certificate_warning_s(cert),
 			cert->not_after };
@@ -272,6 +282,6 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	operator_report(p);
 	operator_keep_secret(p);
 	plan_readiness(p);
-	requeue_for_dates(p, &c);
+	requeue_for_dates(p, &s, &c);
 	return true;
 }

@@ -1,6 +1,7 @@
 #include "cli/manifests/audit.h"
 
 #include <string.h>
+#include <time.h>
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
@@ -12,6 +13,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/core.h"
+#include "lib/api/caller/expiry.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -81,7 +83,7 @@ static struct audited_security *security_get(struct audit *audit, const char *na
 /* ---- consumers ---- */
 
 /* Loads a Security's consumers and deny list as a gateway does. Their keys are unknown, so each
- * consumer gets its name as its key. */
+ * consumer that has not expired gets its name as its key. */
 static bool consumers_load(struct arena *a, struct audited_security *s, struct credential_set *ret)
 {
 	struct json *list = json_array(a);
@@ -94,7 +96,7 @@ static bool consumers_load(struct arena *a, struct audited_security *s, struct c
 
 		json_set(a, copy, "keySha256",
 			json_format(a, "[%s]", sha256_hex(a, name.at, name.n)));
-		if (json_first(json_get(consumer, "keySha256")))
+		if (json_first(json_get(consumer, "keySha256")) && time(NULL) < expiry_of(consumer))
 			json_add(list, copy);
 	}
 	text = json_text(

@@ -233,7 +233,14 @@ spec:
                       plan:
                         type: string
                         maxLength: 253
-                        description: The name of a RateLimiting of type subscription, which limits this consumer's calls to each API.
+                        description: The name of a RateLimiting of type subscription, which limits this consumer's calls.
+                      expires:
+                        type: string
+                        description: >-
+                          When the consumer's keys begin to get 401: a time such as "2027-12-31T18:00:00Z", or the end of a date
+                          such as "2027-12-31" in UTC. By default, they never expire.
+                        maxLength: 64
+                        pattern: '^\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d))?$'
             status:
               type: object
               description: The observed state. Only the operator writes it.

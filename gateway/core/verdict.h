@@ -95,6 +95,13 @@ struct verdict_cost {
 	const struct window_use *metered_use;
 };
 
+/* The declared consumer whose key a call has, possibly beside a token. */
+struct verdict_consumer {
+	struct span security;
+	struct span name;
+	struct span plan; /* empty if it has none */
+};
+
 struct answer_header {
 	const char *name;
 	const char *value;
@@ -153,12 +160,14 @@ struct verdict {
 	struct span application; /* the application's name or id, or else the OAuth client id */
 	struct span application_id;
 	struct span key_id; /* see usage_key_id; set even if a genuine token was refused */
-	/* Only for the access log: an API key's jti, and the application of a
-	 * genuine credential that was refused. */
+	/* Only for the access log: an API key's jti or the start of its hash, and the application
+	 * of a genuine credential that was refused. */
 	struct span api_key_id;
 	struct span refused_application;
 	struct span token;    /* the request's verified JWT, or empty; it must never be shown */
 	struct span consumer; /* the caller's claims as JSON, if it is a declared consumer */
+	const struct verdict_consumer
+		*key_holder;	      /* may be NULL; set even if the key has expired */
 	struct violations violations; /* how the request violates the OpenAPI document */
 	bool is_only_reported;	      /* the request passed despite its violations */
 	struct vec repeated_lists;    /* their names, such as "query ids"; empty under `enforce` */

@@ -259,6 +259,15 @@ static void quota_write(struct out *o, const char *member, const struct verdict_
 	add(o, "}");
 }
 
+static void consumer_write(struct out *o, const struct verdict_consumer *consumer)
+{
+	add_text(o, ",\"consumer\":{\"security\":", consumer->security);
+	add_text(o, ",\"name\":", consumer->name);
+	if (consumer->plan.n > 0)
+		add_text(o, ",\"plan\":", consumer->plan);
+	add(o, "}");
+}
+
 static void add_if_known(struct out *o, const struct line *l)
 {
 	const struct usage *k = &l->key;
@@ -269,6 +278,8 @@ static void add_if_known(struct out *o, const struct line *l)
 		add_text(o, ",\"keyId\":", k->key_id);
 	if (k->plan.n > 0)
 		add_text(o, ",\"plan\":", k->plan);
+	if (k->consumer.name.n > 0)
+		consumer_write(o, &k->consumer);
 	if (k->path.n > 0) {
 		add_text(o, ",\"method\":", k->method);
 		add_text(o, ",\"path\":", k->path);

@@ -1,11 +1,12 @@
-/* Usage added up: one line for each API, version, operation, application, key, plan, status and
- * fault. Each day (UTC) has its own lines and events, so that calls are billed in their month. So
- * has each member of a shared gateway.
+/* Usage added up: one line for each API, version, operation, application, key, consumer, plan,
+ * status and fault. Each day (UTC) has its own lines and events, so that calls are billed in their
+ * month. So has each member of a shared gateway.
  *
  * What a tally needs of memory is bounded by TALLY_MAX_LINES, whatever the number of requests, so a
  * bus that is away for long costs the times of single requests and nothing else. Requests that
  * would need one line more are counted as lost. Other issuers may have any number of clients. So
- * from TALLY_MAX_NAMED_LINES on, only callers with a key of the portal get lines of their own.
+ * from TALLY_MAX_NAMED_LINES on, only consumers and callers with a key of the portal, who are
+ * billed, get lines of their own.
  */
 #ifndef GATEWAY_USAGE_TALLY_H
 #define GATEWAY_USAGE_TALLY_H

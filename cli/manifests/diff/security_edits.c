@@ -8,8 +8,10 @@
 #include "compiler/openapi/reader.h"
 #include "gateway/core/auth/credentials.h"
 #include "lib/api/caller/claims.h"
+#include "lib/api/caller/expiry.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -251,10 +253,13 @@ static void entries_compare(struct edit *e)
 /* Returns whether `fresh` still has each element of a list, or each member of an object. */
 static bool parts_are_kept(const struct json *old, const struct json *fresh)
 {
-	json_foreach (part, old)
+	json_foreach (part, old) {
+		if (str_eq(json_key(part), EXPIRY_CLAIM))
+			continue;
 		if (json_is_object(old) ? !json_equal(part, json_get(fresh, json_key(part)))
 					: !json_has_str(fresh, json_str(part)))
 			return false;
+	}
 	return true;
 }
 
@@ -285,6 +290,11 @@ static void consumers_compare(const struct edit *e)
 		if (!now)
 			lockout_warn(e, "ConsumerRemoved", part,
 				"was removed, so its keys get 401; check that it no longer calls");
+		else if (expiry_of(now) < expiry_of(was))
+			lockout_warn(e, "CallerLockedOut", part,
+				arena_printf(e->a,
+					"expires earlier, so its keys get 401 from %s; check that this is intended",
+					clock_rfc3339(e->a, expiry_of(now) * 1000)));
 		for (size_t i = 0; now && i < ARRAY_LEN(consumer_rules); i++)
 			if (!parts_are_kept(json_get(was, consumer_rules[i].field),
 				    json_get(now, consumer_rules[i].field)))
@@ -330,7 +340,7 @@ bool security_edits_know_field(const char *field)
 	/* These are compared without a table, except for a plan, which locks nobody out, and the
 	 * deny list, whose only purpose is to do so. */
 	static const char *const others[] = { "type", "deny[].claim", "deny[].values",
-		"consumers[].name", "consumers[].plan" };
+		"consumers[].name", "consumers[].plan", "consumers[].expires" };
 
 	for (size_t i = 0; i < ARRAY_LEN(entry_rules); i++)
 		for (size_t k = 0; k < ARRAY_LEN(entry_rules[i].fields); k++)

@@ -215,6 +215,16 @@ static bool issued_key_is_valid(struct decision *d, const struct credential_set 
 	return why ? decision_refuse(d, why) : token_is_not_revoked(d, &d->key);
 }
 
+static bool consumer_key_is_valid(struct decision *d)
+{
+	struct verdict_consumer *holder = arena_alloc(d->a, sizeof(*holder));
+
+	*holder = (struct verdict_consumer){ span_of(d->key_security),
+		text_copy(d->a, d->key.subject), text_copy(d->a, d->key.plan) };
+	d->verdict->key_holder = holder;
+	return d->request->now_s < d->key.exp || decision_refuse(d, REFUSAL_KEY_EXPIRED);
+}
+
 /* If `sent` is empty, the key is in its own place. */
 static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 {
@@ -236,7 +246,8 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 		d->token = &d->key;
 	if (d->token == &d->key)
 		d->scheme = scheme;
-	return d->key.is_consumer || issued_key_is_valid(d, &credentials->sets[scheme]);
+	return d->key.is_consumer ? consumer_key_is_valid(d)
+				  : issued_key_is_valid(d, &credentials->sets[scheme]);
 }
 
 /* ---- entries of `security` ---- */

@@ -1,6 +1,7 @@
 #include "gateway/core/auth/consumers.h"
 
 #include "gateway/core/contract/field.h"
+#include "lib/api/caller/expiry.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -11,6 +12,7 @@
 enum {
 	MAX_CONSUMERS = 10000,
 	MAX_KEYS = 4,
+	KEY_ID_BYTES = 4,
 };
 
 struct consumer {
@@ -18,6 +20,7 @@ struct consumer {
 	const char *scopes; /* separated by spaces */
 	const char *claims; /* a JSON object, with `sub` and `scope` */
 	const char *plan;   /* "" if it has none */
+	int64_t expires_s;  /* INT64_MAX if its keys never expire */
 };
 
 static bool scopes_read(struct loader *l, const struct json *v, struct consumer *ret)
@@ -44,6 +47,9 @@ static bool claims_read(struct loader *l, const struct json *v, struct consumer 
 
 	if (!json_is_object(claims))
 		return field_bad(l, "claims", "an object");
+	ret->expires_s = expiry_of(v);
+	json_remove(claims, EXPIRY_CLAIM);
+	json_remove(claims, EXPIRY_KEYS_CLAIM);
 	json_set_str(l->tmp, claims, "sub", ret->name);
 	json_set_str(l->tmp, claims, "scope", *ret->scopes ? ret->scopes : NULL);
 	ret->claims = arena_dup(l->a, json_text(l->tmp, claims));
@@ -64,11 +70,23 @@ static bool hash_parse(const char *text, unsigned char ret[SHA256_BYTES])
 	return true;
 }
 
+static bool keys_read(
+	struct loader *l, const struct json *hashes, struct consumer *c, struct map *ret)
+{
+	unsigned char hash[SHA256_BYTES];
+
+	json_foreach (text, hashes) {
+		if (!hash_parse(json_str(text), hash) || map_get(ret, MAP_KEY(hash)))
+			return field_bad(l, "keySha256", "hashes of 64 hex digits, each once");
+		map_set(l->a, ret, MAP_KEY(hash), c);
+	}
+	return true;
+}
+
 static bool consumer_read(struct loader *l, const struct json *v, struct map *ret)
 {
 	static const char *const names[] = { "name", "keySha256", "scopes", "claims", "plan" };
 	struct consumer *c = arena_alloc(l->a, sizeof(*c));
-	unsigned char hash[SHA256_BYTES];
 	size_t n;
 
 	if (!field_object(l, v, names, ARRAY_LEN(names)) || !field_text(l, v, "name", &c->name) ||
@@ -80,12 +98,8 @@ static bool consumer_read(struct loader *l, const struct json *v, struct map *re
 		return false;
 	if (!*c->name)
 		return field_bad(l, "name", "a non-empty string");
-	json_foreach (text, json_get(v, "keySha256")) {
-		if (!hash_parse(json_str(text), hash) || map_get(ret, MAP_KEY(hash)))
-			return field_bad(l, "keySha256", "hashes of 64 hex digits, each once");
-		map_set(l->a, ret, MAP_KEY(hash), c);
-	}
-	return true;
+	return keys_read(l, json_get(v, "keySha256"), c, ret) &&
+	       keys_read(l, json_path(v, "claims", EXPIRY_KEYS_CLAIM, NULL), c, ret);
 }
 
 bool consumers_read(struct loader *l, const struct json *root, struct map *ret)
@@ -115,6 +129,8 @@ enum refusal_id consumer_find(
 		return REFUSAL_UNKNOWN_KEY;
 	*ret = token_empty();
 	ret->is_consumer = true;
+	ret->id = hex(a, hash, KEY_ID_BYTES);
+	ret->exp = c->expires_s;
 	ret->subject = ret->application = ret->application_id = c->name;
 	ret->application_tier = "Unlimited";
 	ret->scope = c->scopes;

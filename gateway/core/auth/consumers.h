@@ -3,6 +3,7 @@
  *
  *   "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}, "plan": …}]
  *
+ * The claims may contain an expiry; see lib/api/caller/expiry.h.
  * Keys are random and cannot be guessed, so a fast hash without a salt is safe.
  */
 #ifndef GATEWAY_CORE_AUTH_CONSUMERS_H
@@ -19,8 +20,8 @@ struct map;
 bool consumers_read(struct loader *l, const struct json *root, struct map *ret) MUST_CHECK;
 
 /* Looks up an API key, and describes its consumer as a token whose `sub` and application are the
- * consumer's name. The token points into `consumers`. Returns REFUSAL_UNKNOWN_KEY if no consumer
- * has the key. */
+ * consumer's name, and whose id is the start of the key's hash. The token points into `consumers`,
+ * and may have expired. Returns REFUSAL_UNKNOWN_KEY if no consumer has the key. */
 enum refusal_id consumer_find(
 	struct arena *a, const struct map *consumers, struct span key, struct token *ret);
 

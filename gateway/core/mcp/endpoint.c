@@ -221,6 +221,7 @@ static bool caller_may_list(struct decision *d)
 		v->subject = listing->best->subject;
 		v->application = listing->best->application;
 		v->api_key_id = listing->best->api_key_id;
+		v->key_holder = listing->best->key_holder;
 	} else if (listing->best) {
 		*v = *listing->best;
 	}

@@ -18,7 +18,9 @@ static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, member)
 	offsetof(struct usage, operation), offsetof(struct usage, application),
 	offsetof(struct usage, application_id), offsetof(struct usage, key_id),
 	offsetof(struct usage, method), offsetof(struct usage, path), offsetof(struct usage, tool),
-	offsetof(struct usage, plan), offsetof(struct usage, request_id) };
+	offsetof(struct usage, plan), offsetof(struct usage, consumer.security),
+	offsetof(struct usage, consumer.name), offsetof(struct usage, consumer.plan),
+	offsetof(struct usage, request_id) };
 
 /* An optional struct usage_cost and the texts follow, without anything between them. */
 struct record {

@@ -33,6 +33,7 @@ struct usage {
 	struct span application_id;
 	struct span key_id;
 	struct span plan;
+	struct verdict_consumer consumer; /* has empty texts if the call has no consumer's key */
 	struct span method; /* of the operation, and its path as the document has it */
 	struct span path;
 	struct span tool;	/* empty: it was no call of a tool */
@@ -51,8 +52,8 @@ struct usage {
 };
 
 enum {
-	USAGE_TEXTS = 12,
-	USAGE_KEY_TEXTS = 11, /* the first ones, by which requests are added up */
+	USAGE_TEXTS = 15,
+	USAGE_KEY_TEXTS = 14, /* the first ones, by which requests are added up */
 };
 
 /* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */

@@ -179,6 +179,8 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	u.lost = loss_take(u.member);
 	u.api = span_of(v->api->title);
 	u.plan = span_of(v->plan);
+	if (v->key_holder)
+		u.consumer = *v->key_holder;
 	u.version = span_of(v->api->version);
 	u.operation = span_of(v->operation ? v->operation->id : NULL);
 	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/caller/expiry.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -22,6 +23,7 @@ struct entry {
 	struct vec scopes;
 	const struct json *claims;
 	const char *plan;
+	const char *expires;
 };
 
 const struct field consumer_fields[] = {
@@ -30,6 +32,7 @@ const struct field consumer_fields[] = {
 	{ "scopes", offsetof(struct entry, scopes), FIELD_STRINGS, 0, 0, 0 },
 	{ "claims", offsetof(struct entry, claims), FIELD_OBJECT, 0, 0, 0 },
 	{ "plan", offsetof(struct entry, plan), FIELD_STRING, 0, 0, 0 },
+	{ "expires", offsetof(struct entry, expires), FIELD_STRING, 0, 0, 0 },
 };
 
 struct decoder {
@@ -39,8 +42,7 @@ struct decoder {
 	struct map hashes; /* maps each hash to the path of its entry */
 };
 
-/* Accepts only names that need no escaping in logs and headers. */
-static bool consumer_name_is_valid(const char *name)
+bool consumer_name_is_valid(const char *name)
 {
 	static const char letters[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@:/";
@@ -123,6 +125,10 @@ static void claims_check(const struct decoder *d, const struct json *claims)
 	if (json_get(claims, "sub") || json_get(claims, "scope"))
 		finding_add(d->f, FINDING_INVALID_FIELD, path,
 			"has sub or scope, which come from name and scopes; remove it");
+	if (json_get(claims, EXPIRY_CLAIM) || json_get(claims, EXPIRY_KEYS_CLAIM))
+		finding_add(d->f, FINDING_INVALID_FIELD, path,
+			"has " EXPIRY_CLAIM " or " EXPIRY_KEYS_CLAIM
+			", which are reserved; rename it");
 	if (strlen(json_text(d->f->arena, claims)) > MAX_CLAIMS_BYTES)
 		finding_add(d->f, FINDING_INVALID_FIELD, path,
 			"is longer than %d bytes as JSON; remove some claims", MAX_CLAIMS_BYTES);
@@ -134,6 +140,22 @@ static void plan_check(const struct decoder *d, const char *plan)
 		finding_add(d->f, FINDING_INVALID_FIELD, field_path(d->f, d->path, "plan"),
 			"is \"%.64s\", expected the name of a RateLimiting of type subscription",
 			plan);
+}
+
+/* Adds the entry's expiry to its claims. */
+static void expiry_decode(const struct decoder *d, struct entry *e)
+{
+	struct arena *a = d->f->arena;
+	struct json *claims = e->claims ? json_dup(a, e->claims) : json_object(a);
+	int64_t expires_s;
+
+	if (expiry_parse(a, e->expires, &expires_s))
+		json_set_int(a, claims, EXPIRY_CLAIM, expires_s);
+	else
+		finding_add(d->f, FINDING_INVALID_FIELD, field_path(d->f, d->path, "expires"),
+			"is \"%.64s\", expected a date such as 2027-12-31 or a time such as 2027-12-31T18:00:00Z",
+			e->expires);
+	e->claims = claims;
 }
 
 static size_t findings_count(const struct findings *f)
@@ -172,6 +194,8 @@ static void entry_decode(struct decoder *d, const struct json *v, struct consume
 		claims_check(d, e.claims);
 	if (e.plan)
 		plan_check(d, e.plan);
+	if (e.expires)
+		expiry_decode(d, &e);
 	if (findings_count(d->f) > before)
 		keys_add_invalid(a, v, ret);
 	else

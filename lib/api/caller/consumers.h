@@ -11,12 +11,17 @@ enum {
 	CONSUMERS_MAX_BYTES = 768 * 1024, /* as JSON; a Secret has room for this and a deny list */
 };
 
-extern const struct field consumer_fields[5];
+extern const struct field consumer_fields[6];
 
 struct consumers {
-	struct json *valid; /* [{name, keySha256, scopes, claims, plan}], or NULL without it */
+	/* [{name, keySha256, scopes, claims, plan}], or NULL without it; see expiry.h for `expires`
+	 */
+	struct json *valid;
 	struct vec invalid; /* the consumer_key_id (const char *) of each key in an invalid entry */
 };
+
+/* Accepts only names that need no escaping in logs and headers. */
+bool consumer_name_is_valid(const char *name);
 
 /* Returns "<hash> <name>", which identifies one key of one consumer. */
 char *consumer_key_id(struct arena *a, const char *name, const char *hash);

@@ -14,6 +14,8 @@
 
 #define HASH(digit) "abcdef000000000000000000000000000000000000000000000000000000000" #digit
 #define JOB(name, digit) "{name: " #name ", keySha256: [" HASH(digit) "]}"
+#define EXPIRING(time)                                                                             \
+	"type: apiKey, consumers: [{name: a, keySha256: [" HASH(1) "], expires: '" time "'}]"
 #define OAUTH "type: Oauth, credentials: login, introspectionUrl: "
 #define JWT "type: JWT, issuer: 'https://i.example'"
 
@@ -86,6 +88,14 @@ static void a_mistake_names_its_field_and_the_remedy(void **state)
 		{ "type: apiKey, consumers: [{name: a, keySha256: [" HASH(
 			  1) "], claims: {sub: b}}]",
 			"has sub or scope" },
+		{ EXPIRING("2027-02-30"),
+			"spec.consumers[0].expires: is \"2027-02-30\", expected a date" },
+		{ EXPIRING("2027-12-31T18:00:00"), "spec.consumers[0].expires" },
+		{ EXPIRING("2027-12-31T18:00:00Z "), "spec.consumers[0].expires" },
+		{ EXPIRING("31.12.2027"), "spec.consumers[0].expires" },
+		{ "type: apiKey, consumers: [{name: a, keySha256: [" HASH(
+			  1) "], claims: {'#keys': []}}]",
+			"reserved" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -172,6 +182,42 @@ static void a_broken_consumer_loses_a_key_that_it_no_longer_lists(void **state)
 		HASH(1)));
 }
 
+/* It is 2026-11-23T12:00:00Z. */
+static void an_expiry_is_a_time_or_the_end_of_a_date(void **state)
+{
+	static const struct {
+		const char *spec;
+		int64_t left_s;
+	} cases[] = {
+		{ EXPIRING("2026-11-23"), 12 * 3600 },
+		{ EXPIRING("2026-11-23T12:00:01Z"), 1 },
+		{ EXPIRING("2026-11-23T12:00:01.999Z"), 1 },
+		{ EXPIRING("2026-11-23T14:00:00+01:30"), 1800 },
+		{ EXPIRING("2026-11-23T12:00:00-01:00"), 3600 },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *policy = policy_after(*state, cases[i].spec, NULL);
+
+		assert_contains(policy, arena_printf(*state, "\"#expires\":%lld}",
+						1795435200 + (long long)cases[i].left_s));
+		assert_contains(policy, "\"keySha256\":[\"" HASH(1));
+		assert_int_equal(
+			reconciled(*state, cases[i].spec, NULL)->revisit_s, cases[i].left_s);
+	}
+}
+
+/* A gateway that does not know the expiry accepts all hashes in keySha256. */
+static void expired_keys_leave_the_list_of_accepted_ones_even_in_a_broken_security(void **state)
+{
+	const char *before = policy_after(*state, EXPIRING("2026-11-23"), NULL);
+
+	assert_contains(
+		policy_after(*state, EXPIRING("2026-11-23T12:00:00Z"), before), "\"keySha256\":[]");
+	assert_contains(policy_after(*state, EXPIRING("2026-11-22") ", deny: 7", before),
+		"\"keySha256\":[]");
+}
+
 static void the_denial_that_overfills_the_list_still_applies(void **state)
 {
 	struct arena *a = *state;
@@ -200,6 +246,8 @@ int main(void)
 		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
 		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),
 		WITH_ARENA(a_broken_consumer_loses_a_key_that_it_no_longer_lists),
+		WITH_ARENA(an_expiry_is_a_time_or_the_end_of_a_date),
+		WITH_ARENA(expired_keys_leave_the_list_of_accepted_ones_even_in_a_broken_security),
 		WITH_ARENA(the_denial_that_overfills_the_list_still_applies),
 	};
 

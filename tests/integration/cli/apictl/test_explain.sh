@@ -226,6 +226,7 @@ csv_has_only_the_services_and_callers_that_count() {
  {name: both, scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 1)"]},
  {name: scoped, scopes: [admin], keySha256: ["$(printf %064d 2)"]},
  {name: member, claims: {team: hr}, keySha256: ["$(printf %064d 3)"]},
+ {name: expired, expires: "2020-12-31", scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 5)"]},
  {name: denied, scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 4)"]}]}}
 END
 	k create namespace audit

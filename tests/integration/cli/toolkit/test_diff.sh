@@ -105,7 +105,7 @@ spec:
   type: apiKey
   consumers:
     - {name: billing, keySha256: [$(printf 'a%063d' 1)]}
-    - {name: reports, keySha256: [$(printf 'b%063d' 2)]}
+    - {name: reports, expires: "2099-06-30", keySha256: [$(printf 'b%063d' 2)]}
 ---
 apiVersion: wso2.com/v1alpha1
 kind: RateLimiting
@@ -142,6 +142,10 @@ s/b000/c000/|CallerLockedOut
 s/\[b000[0-9]*/&, c000000000000000000000000000000000000000000000000000000000000000/|
 s/name: billing/&, scopes: [read]/|
 s/type: apiKey/&\n  deny: [{claim: sub, values: [billing]}]/|
+s/2099-06-30/2099-06-29/|CallerLockedOut
+s/2099-06-30/2099-07-01/|
+s/, expires: "2099-06-30"//|
+s/name: billing/&, expires: "2099-01-01"/|CallerLockedOut
 s/600/599/|LimitLowered
 s/600/601/|
 s/: min/: hour/|LimitLowered

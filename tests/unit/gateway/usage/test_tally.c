@@ -158,6 +158,31 @@ static void many_clients_leave_room_for_the_portals_callers(void **state UNUSED)
 	assert_int_equal(tally_lost(t), 0);
 }
 
+static void a_consumer_is_named_or_reported_as_lost(void **state UNUSED)
+{
+	const size_t calls = TALLY_MAX_LINES + 100;
+	struct vec events;
+	uint64_t named = 0;
+
+	for (size_t i = 0; i < calls; i++) {
+		const struct span name = span(arena_printf(a, "c%zu", i));
+
+		tally_add(t,
+			&(struct usage){
+				.application = name, .consumer = { span("s"), name, span("pro") } },
+			NOON_MS);
+	}
+	events = told(MAX_BYTES);
+	for (size_t i = 0; i < events.n; i++)
+		json_foreach (line, json_get(data_of(&events, i), "usage")) {
+			assert_string_equal(
+				json_get_str(json_get(line, "consumer"), "plan"), "pro");
+			named += (uint64_t)json_get_int(line, "count", 0);
+		}
+	assert_int_equal(named, TALLY_MAX_LINES);
+	assert_int_equal(tally_lost(t), calls - named);
+}
+
 static void losses_alone_are_told(void **state UNUSED)
 {
 	struct vec events;
@@ -238,6 +263,7 @@ int main(void)
 		WITH_A_TALLY(nothing_is_told_when_nothing_happened),
 		WITH_A_TALLY(what_needs_more_lines_than_there_are_is_counted_as_lost),
 		WITH_A_TALLY(many_clients_leave_room_for_the_portals_callers),
+		WITH_A_TALLY(a_consumer_is_named_or_reported_as_lost),
 		WITH_A_TALLY(losses_alone_are_told),
 		WITH_A_TALLY(each_member_gets_its_own_lines_and_losses),
 		WITH_A_TALLY(hostile_names_are_text),

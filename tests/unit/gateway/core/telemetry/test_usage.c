@@ -82,7 +82,7 @@ static void what_does_not_fit_is_not_written(void **state UNUSED)
 		written++;
 	}
 	assert_true(n <= USAGE_MAX_DATAGRAM);
-	assert_true(written > 290);
+	assert_true(written > 200);
 	assert_true(usage_read(&r, datagram, n));
 	while (usage_next(&r, &got))
 		seen++;
