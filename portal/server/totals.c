@@ -103,6 +103,7 @@ struct cursor {
 	/* BILLS has the monthly totals of earlier releases. Those releases drop this member when
 	 * they write the cursor, and their backups lack it, so the migration then runs again. */
 	bool is_migrated;
+	bool has_consumers; /* the cursor's last writer counted the calls of consumers */
 };
 
 static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, struct err *err)
@@ -125,6 +126,7 @@ static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, s
 	ret->until_s = json_get_int(json, "until", 0);
 	ret->month = json_get_str(json, "month");
 	ret->is_migrated = json_get_bool(json, "migrated", false);
+	ret->has_consumers = json_get_bool(json, "consumers", found.n == 0);
 	return true;
 }
 
@@ -135,10 +137,11 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
 
 	c->holder = x->id;
 	c->until_s = now_s(x) + LEASE_S;
-	c->record.text = json_text(
-		a, json_format(a,
-			   "{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s,'migrated':%b}",
-			   c->after, c->base, c->holder, c->until_s, c->month, c->is_migrated));
+	c->record.text = json_text(a,
+		json_format(a,
+			"{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s,'migrated':%b,'consumers':%b}",
+			c->after, c->base, c->holder, c->until_s, c->month, c->is_migrated,
+			c->has_consumers));
 	vec_add(a, &one, &c->record);
 	return bus_write(x->bus, &one, err);
 }
@@ -153,14 +156,20 @@ static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, str
 }
 
 /* Marks the open month and the current one as incomplete. */
-static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+static bool cursor_mark_months(
+	struct totals *x, struct arena *a, struct cursor *c, const char *mark, struct err *err)
 {
 	const char *month = month_of(a, now_s(x));
 
 	if (!c->month)
 		c->month = month;
-	return bills_mark(x->bus, c->month, MONTH_GAP, now_s(x), err) &&
-	       bills_mark(x->bus, month, MONTH_GAP, now_s(x), err);
+	return bills_mark(x->bus, c->month, mark, now_s(x), err) &&
+	       bills_mark(x->bus, month, mark, now_s(x), err);
+}
+
+static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	return cursor_mark_months(x, a, c, MONTH_GAP, err);
 }
 
 /* Opens the first month. Stored bills show that an earlier cursor was lost, and maybe events too.
@@ -235,7 +244,12 @@ static bool cursor_recover(struct totals *x, struct arena *a, struct cursor *c, 
 		return false;
 	if (usage.last_sequence < c->after && !cursor_rewind(x, a, c, usage.last_sequence, err))
 		return false;
-	return c->is_migrated || cursor_migrate(x, a, c, err);
+	if (!c->is_migrated && !cursor_migrate(x, a, c, err))
+		return false;
+	if (c->has_consumers)
+		return true;
+	c->has_consumers = true;
+	return cursor_mark_months(x, a, c, MONTH_CONSUMERS_GAP, err) && cursor_write(x, a, c, err);
 }
 
 /* ---- adding up ---- */

@@ -48,7 +48,7 @@ static bool records_read(
 
 static void head_add(const struct download *d, struct str *out)
 {
-	const struct json *notes = bill_notes(out->arena, &d->marks);
+	const struct json *notes = bill_notes(out->arena, &d->marks, true);
 
 	if (d->is_csv)
 		bill_csv_add_head(out, d->month, notes);
@@ -67,11 +67,13 @@ static void rows_add(struct download *d, const struct vec *totals, struct str *o
 	vec_foreach (struct json *, row, &rows) {
 		if (!caller_publishes(&d->t->caller, json_get_str(row, "gateway")))
 			continue;
-		if (!str_eq(owner, json_get_str(row, "owner"))) {
+		const bool is_of_portal = str_eq(json_get_str(row, "kind"), BILL_PORTAL);
+
+		if (is_of_portal && !str_eq(owner, json_get_str(row, "owner"))) {
 			owner = json_get_str(row, "owner");
 			email = binding_watched(d->t, a, owner).email;
 		}
-		json_set_str(a, row, "email", email);
+		json_set_str(a, row, "email", is_of_portal ? email : NULL);
 		if (d->is_csv)
 			bill_csv_add_row(out, d->month, row);
 		else

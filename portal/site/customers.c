@@ -274,7 +274,7 @@ static void page_reply(struct txn *t, const struct vec *owners, size_t total, co
 	}
 	json_set(a, body, "customers", list);
 	json_set_int(a, body, "total", (int64_t)total);
-	json_set(a, body, "missing", totals ? bill_notes(a, totals) : NULL);
+	json_set(a, body, "missing", totals ? bill_notes(a, totals, false) : NULL);
 	json_set_str(a, body, "usageError", t->totals.failure);
 	web_reply_json(a, &t->response, 200, body);
 }

@@ -13,19 +13,30 @@
 
 static const char *const columns[] = { "month", "owner", "email", "api", "version", "gateway",
 	"plan", "calls", "succeeded", "clientErrors", "serverErrors", "refused", "sandbox", "note",
-	"cost", "estimatedCost" };
+	"cost", "estimatedCost", "kind" };
 static const char *const outcomes[] = { "succeeded", "clientErrors", "serverErrors", "refused",
 	"sandbox" };
+
+/* Returns the members of a row that identify its owner, API and plan. */
+static struct json *row_new(struct arena *a, const struct json *total, const char *plan)
+{
+	const struct json *consumer = json_get(total, "consumer");
+	struct json *row = json_format(a,
+		"{'owner':%j,'api':%j,'version':%j,'gateway':%j,'plan':%s,'kind':%s}",
+		consumer ? consumer : json_get(total, "owner"), json_get(total, "api"),
+		json_get(total, "version"), json_get(total, "gateway"), plan,
+		consumer ? BILL_CONSUMER : BILL_PORTAL);
+
+	json_set_str(a, row, "security", json_get_str(total, "security"));
+	return row;
+}
 
 /* Adds the counts of one plan, whose name is their key, to their row. `known` maps the text of an
  * empty row, which identifies owner, API and plan, to the row itself. */
 static void row_add(struct arena *a, struct map *known, struct vec *rows, const struct json *total,
 	const struct json *counts)
 {
-	struct json *empty =
-		json_format(a, "{'owner':%j,'api':%j,'version':%j,'gateway':%j,'plan':%s}",
-			json_get(total, "owner"), json_get(total, "api"),
-			json_get(total, "version"), json_get(total, "gateway"), json_key(counts));
+	struct json *empty = row_new(a, total, json_key(counts));
 	const struct span key = span_of(json_text(a, empty));
 	struct json *row = map_get(known, key);
 	int64_t calls = 0;
@@ -54,7 +65,7 @@ struct vec bill_rows(struct arena *a, const struct vec *records)
 		struct err ignored;
 		const struct json *total = json_parse(scratch, text, strlen(text), &ignored);
 
-		if (!json_get_str(total, "owner"))
+		if (!json_get_str(total, "owner") && !json_get_str(total, "consumer"))
 			continue;
 		json_foreach (counts, json_get(total, "migrated"))
 			row_add(a, &known, &rows, total, counts);
@@ -64,7 +75,7 @@ struct vec bill_rows(struct arena *a, const struct vec *records)
 	return rows;
 }
 
-struct json *bill_notes(struct arena *a, const struct vec *records)
+struct json *bill_notes(struct arena *a, const struct vec *records, bool has_consumers)
 {
 	struct json *notes = json_array(a);
 	bool has_begin = false;
@@ -82,6 +93,11 @@ struct json *bill_notes(struct arena *a, const struct vec *records)
 		if (str_eq(mark, MONTH_GAP) && day)
 			json_add_str(a, notes,
 				arena_printf(a, "Totals may be missing on or before %s.", day));
+		if (has_consumers && str_eq(mark, MONTH_CONSUMERS_GAP) && day)
+			json_add_str(a, notes,
+				arena_printf(a,
+					"The totals of consumers are incomplete, because they were not counted until the upgrade on %s.",
+					day));
 	}
 	if (!has_begin)
 		json_add_str(a, notes, "The totals do not reach back to the start of the month.");

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/caller/consumers.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -78,20 +79,40 @@ const char *month_mark_subject(struct arena *a, const char *month, const struct 
 
 /* ---- totals ---- */
 
+static struct usage_line *owner_line(struct arena *a, const struct usage_line *l)
+{
+	struct usage_line *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = *l;
+	copy->consumer = copy->security = NULL;
+	copy->subject = total_subject(a, month_of(a, l->time_s), l->owner,
+		arena_printf(a, "%s.%s", l->api, l->application));
+	return copy;
+}
+
+/* No owner's name has a line break, so a consumer never gets the subjects of an owner. */
+static struct usage_line *consumer_line(struct arena *a, const struct usage_line *l)
+{
+	const char *plan = json_get_str(json_get(l->json, "consumer"), "plan");
+	struct usage_line *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = *l;
+	copy->owner = NULL;
+	copy->plan = plan && consumer_name_is_valid(plan) ? plan : "";
+	copy->subject = total_subject(a, month_of(a, l->time_s),
+		arena_printf(a, "%s\n%s", l->security, l->consumer), l->api);
+	return copy;
+}
+
 void month_lines_add(struct arena *a, struct vec *lines)
 {
 	for (size_t i = 0, n = lines->n; i < n; i++) {
 		const struct usage_line *l = lines->at[i];
-		struct usage_line *copy;
 
-		if (!l->owner)
-			continue;
-		/* Append a copy of the line, addressed to the monthly total. */
-		copy = arena_alloc(a, sizeof(*copy));
-		*copy = *l;
-		copy->subject = total_subject(a, month_of(a, l->time_s), l->owner,
-			arena_printf(a, "%s.%s", l->api, l->application));
-		vec_add(a, lines, copy);
+		if (l->owner)
+			vec_add(a, lines, owner_line(a, l));
+		if (l->consumer)
+			vec_add(a, lines, consumer_line(a, l));
 	}
 }
 
@@ -138,10 +159,10 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 	const struct json *before = stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL;
 	const int64_t position = json_get_int(before, "position", 0);
 	struct json *total = json_prune(json_format(a,
-		"{'owner':%s,'api':%s,'version':%s,'gateway':%s,'position':%l,'calls':%j,'migrated':%j}",
-		last->owner, name_of(a, last->json, "api"), name_of(a, last->json, "version"),
-		last->gateway, last->position, json_get(before, "calls"),
-		json_get(before, "migrated")));
+		"{'owner':%s,'consumer':%s,'security':%s,'api':%s,'version':%s,'gateway':%s,'position':%l,'calls':%j,'migrated':%j}",
+		last->owner, last->consumer, last->security, name_of(a, last->json, "api"),
+		name_of(a, last->json, "version"), last->gateway, last->position,
+		json_get(before, "calls"), json_get(before, "migrated")));
 	struct json *calls = json_sub(a, total, "calls");
 
 	vec_foreach (const struct usage_line *, l, lines) {

@@ -4,6 +4,8 @@
  *
  *     <shard>.<hash of the owner>.<hash of the API's usage id and the application>
  *         {owner, api, version, gateway, position, calls, migrated}
+ *     <shard>.<hash of the Security and the consumer>.<hash of the API's usage id>
+ *         {consumer, security, api, version, gateway, position, calls}
  *     mark.<mark>.<day>
  *         {mark, day}
  *
@@ -12,7 +14,8 @@
  * an owner are in one shard, so a bill can be written shard by shard.
  * Beside its outcomes, a plan may have `cost` and `estimatedCost`.
  *
- * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP.
+ * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP. With
+ * MONTH_CONSUMERS_GAP, only the totals of consumers are incomplete.
  */
 #ifndef PORTAL_USAGE_MONTH_H
 #define PORTAL_USAGE_MONTH_H
@@ -28,6 +31,7 @@
 #define MONTH_BEGIN "begin"
 #define MONTH_END "end"
 #define MONTH_GAP "gap"
+#define MONTH_CONSUMERS_GAP "consumers"
 
 enum {
 	MONTH_SHARDS = 64,
@@ -46,7 +50,8 @@ const char *month_marks_filter(struct arena *a, const char *month);
 
 const char *month_mark_subject(struct arena *a, const char *month, const struct json *mark);
 
-/* Appends a copy of each struct usage_line * that has an owner, with the subject of its month. */
+/* Appends a copy of each struct usage_line * for its owner, and another for its consumer. A copy
+ * has only one of the two, and the subject of that one's month. */
 void month_lines_add(struct arena *a, struct vec *lines);
 
 /* Adds usage lines to the stored monthly total, as total_add does for a daily total. */

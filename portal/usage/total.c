@@ -4,6 +4,7 @@
 #include "portal/usage/total.h"
 
 #include "gateway/core/auth/live/format.h"
+#include "lib/api/caller/consumers.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -136,6 +137,18 @@ static void identify_caller(
 	l->key = is_api_key ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
 }
 
+static void identify_consumer(struct usage_line *l)
+{
+	const struct json *consumer = json_get(l->json, "consumer");
+	const char *name = json_get_str(consumer, "name");
+	const char *security = json_get_str(consumer, "security");
+
+	if (name && consumer_name_is_valid(name) && security && name_is_subdomain(security)) {
+		l->consumer = name;
+		l->security = security;
+	}
+}
+
 /* Reads the end of the event's period, limited to the day on which it began. Only the events of
  * gateways up to 0.3.0 can span midnight. */
 static bool event_time(const struct json *event, int64_t *ret)
@@ -176,9 +189,9 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 			.position = event->position,
 			.json = line };
 		identify_caller(a, p, e, l);
-		/* The calls of an owner are billed, so the month's report must mention their loss.
-		 */
-		if (!e && l->owner)
+		identify_consumer(l);
+		/* These calls are billed, so the month's report must mention their loss. */
+		if (!e && (l->owner || l->consumer))
 			is_complete = false;
 		if (!e)
 			continue;
@@ -260,9 +273,10 @@ static size_t clients_bytes(const struct json *by_operation)
  * the list of clients would exceed MAX_NAMES_BYTES. Users with a password are skipped too, because
  * gateways report them all as "anonymous". */
 static void add_client(
-	struct arena *a, struct json *total, const char *operation, const struct json *line)
+	struct arena *a, struct json *total, const char *operation, const struct usage_line *l)
 {
-	const char *name = json_get_str(line, "application");
+	const struct json *line = l->json;
+	const char *name = l->consumer ? l->consumer : json_get_str(line, "application");
 	size_t n;
 
 	if (str_empty(name) || str_eq(name, "anonymous") || json_get(line, "keyId"))
@@ -298,7 +312,7 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 			name_or_others(operations, arena_printf(a, "%s %s", method, path));
 
 		total_count(a, operations, operation, n);
-		add_client(a, total, operation, l->json);
+		add_client(a, total, operation, l);
 	}
 	if (tool)
 		total_count(a, json_sub(a, total, "tools"),

@@ -47,6 +47,8 @@ struct usage_line {
 	const char *key;	 /* the id of the secret or API key, or NULL */
 	const char *owner;	 /* NULL for TOTAL_OTHERS */
 	const char *plan;
+	const char *consumer; /* the name of a Security's consumer, or NULL */
+	const char *security; /* of that consumer */
 	const char *gateway;
 	int64_t time_s;
 	int64_t position;	 /* of its event */
@@ -61,7 +63,7 @@ struct usage_event {
 
 /* Appends an event's lines (struct usage_line *) to ret. Skips data that is malformed, older than
  * TOTAL_DAYS, from the future, or about an unknown API. Returns false if the gateway reports calls
- * that it could not count, or if calls of an application had to be skipped. */
+ * that it could not count, or if calls of an application or a consumer had to be skipped. */
 bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret);
 

@@ -316,13 +316,81 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		"'bills.2026-12.mark.begin.day':%s,'bills.2026-12.mark.end.day':%s}",
 		total, total, "{\"mark\":\"begin\"}", "{\"mark\":\"end\"}");
 	assert_string_equal(ask(s, "GET", "/api/portal/v1/usage/2026-12.csv", NULL).text,
-		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note,cost,estimatedCost\r\n"
-		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,,140,18\r\n");
+		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note,cost,estimatedCost,kind\r\n"
+		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,,140,18,\"portal\"\r\n");
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2027-01", NULL).status, 400);
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2026-1", NULL).status, 400);
 	assert_false(usage_event_read(s->a, &s->portal,
 		&(struct usage_event){ "shop/a0", "{\"to\":\"" TODAY "\",\"lost\":1}", 1 },
 		s->memory.now_ms / 1000, NULL));
+}
+
+static void bills_add(struct scene *s, int64_t position, const char *text)
+{
+	struct vec *lines = lines_of(s, position, TODAY, text);
+	const size_t daily = lines->n;
+
+	month_lines_add(s->a, lines);
+	for (size_t i = daily; i < lines->n; i++) {
+		const struct usage_line *l = lines->at[i];
+		const struct vec one = { .at = &lines->at[i], .n = 1 };
+
+		json_set_str(s->a, s->bills, l->subject,
+			month_add(s->a, json_get_str(s->bills, l->subject), &one));
+	}
+}
+
+static void consumers_are_billed_apart_from_each_other_and_from_users(void **state)
+{
+	static const char *const lines[] = {
+		"{" KEY ",'count':1,'plan':'gold'}",
+		"{'count':2,'consumer':{'security':'a','name':'ann','plan':'gold'}}",
+		"{'count':4,'consumer':{'security':'b','name':'ann','plan':'gold'}}",
+		"{'count':8,'consumer':{'security':'a','name':'ann'}}",
+		"{" KEY
+		",'count':16,'plan':'gold','consumer':{'security':'a','name':'ann','plan':'gold'}}",
+		"{'count':32,'consumer':{'security':'a','name':'no name'}}",
+	};
+	struct scene *s = *state;
+	struct json *found = json_object(s->a);
+	const struct json *customers;
+
+	put_both(s);
+	s->bills = json_format(s->a, "{'bills.2026-12.mark.consumers.day':%s}",
+		"{\"mark\":\"consumers\",\"day\":\"2026-12-03\"}");
+	for (size_t i = 0; i < ARRAY_LEN(lines); i++)
+		bills_add(s, (int64_t)i + 1, lines[i]);
+	const struct json *bill = ask(s, "GET", "/api/portal/v1/usage/2026-12", NULL).json;
+
+	json_foreach (row, json_get(bill, "rows")) {
+		const char *security = json_get_str(row, "security");
+
+		assert_string_equal(text_of(row, "owner"), "ann");
+		json_set_int(s->a, found,
+			arena_printf(s->a, "%s/%s/%s", text_of(row, "kind"),
+				security ? security : "", text_of(row, "plan")),
+			json_get_int(row, "calls", 0));
+	}
+	assert_json(s, found,
+		"{'portal//gold':17,'consumer/a/gold':18,'consumer/b/gold':4,'consumer/a/':8}");
+	assert_non_null(
+		strstr(json_text(s->a, json_get(bill, "missing")), "consumers are incomplete"));
+	customers = ask(s, "GET", "/api/portal/v1/customers?month=2026-12", NULL).json;
+	assert_int_equal(
+		json_get_int(json_first(json_get(customers, "customers")), "calls", 0), 17);
+	assert_null(strstr(json_text(s->a, customers), "consumers are incomplete"));
+}
+
+static void the_calls_of_a_consumer_to_an_unknown_api_count_as_a_gap(void **state)
+{
+	struct scene *s = *state;
+	const char *text = json_text(
+		s->a, json_format(s->a,
+			      "{'to':'" TODAY
+			      "','usage':[{'count':1,'consumer':{'security':'a','name':'ann'}}]}"));
+
+	assert_false(usage_event_read(s->a, &s->portal,
+		&(struct usage_event){ "shop/gone", text, 1 }, s->memory.now_ms / 1000, NULL));
 }
 
 static void an_event_that_spans_midnight_counts_for_its_first_day(void **state)
@@ -378,6 +446,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(operations_name_their_clients_of_30_days),
 		SCENE_TEST(clients_beyond_their_bound_count_for_the_operation),
+		SCENE_TEST(consumers_are_billed_apart_from_each_other_and_from_users),
+		SCENE_TEST(the_calls_of_a_consumer_to_an_unknown_api_count_as_a_gap),
 		SCENE_TEST(usage_does_not_name_an_api_that_is_closed_to_the_caller),
 		SCENE_TEST(quota_alerts_at_80_and_100_percent),
 		SCENE_TEST(the_cost_quota_is_reported_and_alerts_beside_that_of_calls),
