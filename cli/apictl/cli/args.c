@@ -99,6 +99,8 @@ static const struct flag_row rows[] = {
 	{ "manifests", 'f', LIST(files), "FOLDER",
 		"read these files instead of the cluster (repeatable)" },
 
+	{ "month", 0, TEXT(month), "YYYY-MM", "month in UTC" },
+	{ "days", 0, NUMBER(days), "N", "days up to today, at most 90; default 30" },
 	{ "since", 0, TEXT(since), "TIME",
 		"start of the period, such as 30m, 1h, 2d or 2026-12-24T18:00:00Z" },
 	{ "follow", 'f', YES(follow), "keep printing what is new" },
@@ -107,7 +109,7 @@ static const struct flag_row rows[] = {
 	{ "caller", 0, TEXT(caller), "NAME", "only calls of this user, application or IP address" },
 	{ "status", 0, TEXT(status), "STATUS", "only calls with this status, such as 502 or 5xx" },
 	{ "api", 0, TEXT(api), "NAME", "only events of APIs with this name" },
-	{ "output", 'o', TEXT(output), "FORMAT", "text or json; for explain also csv" },
+	{ "output", 'o', TEXT(output), "FORMAT", "text or json; for explain and usage also csv" },
 	{ "namespaces", 0, LIST(namespaces), "A,B",
 		"namespaces whose events may be read; '*': all" },
 	{ "timeout", 0, NUMBER(timeout), DURATION,
@@ -326,6 +328,7 @@ bool args_parse(struct arena *a, int argc, char **argv, const char *flags, struc
 	struct args args = { .replicas = -1,
 		.http_request_timeout = -1,
 		.limit = -1,
+		.days = -1,
 		.timeout = -1,
 		.preserve_provider = true,
 		.preserve_status = true };

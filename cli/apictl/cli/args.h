@@ -110,6 +110,10 @@ struct args {
 
 	const char *document; /* of learn */
 
+	/* usage */
+	const char *month;
+	int64_t days;
+
 	/* lists */
 	const char *format;
 	struct vec queries; /* const char * */

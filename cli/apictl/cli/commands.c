@@ -459,6 +459,17 @@ const struct command commands[] = {
 			"Block, Re-Publish, Deprecate or Retire.",
 	},
 	{
+		.verb = "usage",
+		.run = usage_run,
+		.flags = "name namespace environment month days output",
+		.arguments = "NAME [--days=N] | --month=YYYY-MM [-o csv]",
+		.about = "show who calls an API, or a month's calls for invoices",
+		.more = "Needs the portal, and a publisher's apictl login. -e is optional if there is one environment.\n"
+			"NAME is the name of an API or the title of a document, in any namespace by default.\n"
+			"With --month, -o csv prints the portal's file of that month.\n\n"
+			"  apictl usage catalog-v1 --days 30\n  apictl usage --month 2027-01 -o csv >2027-01.csv",
+	},
+	{
 		.verb = "get-keys",
 		.run = get_keys_run,
 		.flags = ONE_API " attribute",

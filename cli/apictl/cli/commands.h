@@ -105,6 +105,7 @@ command_fn list_apis_run;
 command_fn delete_portal_api_run;
 command_fn change_status_run;
 command_fn get_keys_run;
+command_fn usage_run;
 command_fn import_app_run;
 command_fn export_app_run;
 command_fn list_apps_run;

@@ -90,7 +90,13 @@ def days(application, n):
     )
 
 
-def events(n, api="store", id_header="Nats-Msg-Id"):
+def consumer(name, n, api="store"):
+    """Reports n calls of a consumer."""
+    caller = {"application": name, "consumer": {"security": "partners", "name": name, "plan": "pro"}}
+    events(n, api, caller=caller)
+
+
+def events(n, api="store", id_header="Nats-Msg-Id", caller=None):
     """Reports n calls, each in an event with the headers and fields of a real one."""
     now, pod = time.strftime("%FT%TZ", time.gmtime()), uuid.uuid4().hex[:16]
     line = {
@@ -100,15 +106,11 @@ def events(n, api="store", id_header="Nats-Msg-Id"):
         "path": "/orders/{id}",
         "operation": "getOrder",
         "keyType": "PRODUCTION",
-        "keyId": KEY,
-        "plan": "Business",
-        "application": "till",
-        "applicationId": "100",
         "status": 200,
         "count": 1,
         "latencyMs": {"sum": 5, "max": 5},
         "backendLatencyMs": {"sum": 5},
-    }
+    } | (caller or {"keyId": KEY, "plan": "Business", "application": "till", "applicationId": "100"})
     body = {"gateway": f"{api}-5d78c9869d-abcde", "from": now, "to": now, "lost": 0, "usage": [line]}
     headers = {
         "ce-type": "com.wso2.apim.usage",
@@ -129,4 +131,4 @@ def events(n, api="store", id_header="Nats-Msg-Id"):
 
 
 if __name__ == "__main__":
-    {"legacy": legacy, "statistics": statistics, "days": days, "events": events}[sys.argv[1]](*sys.argv[2:])
+    {"legacy": legacy, "statistics": statistics, "days": days, "events": events, "consumer": consumer}[sys.argv[1]](*sys.argv[2:])

@@ -67,7 +67,8 @@ bill() { get "usage/$1" | jq -c "$2"; }
 calls_of_ann() { bill "$month" '[.rows[] | select(.owner == "ann").calls] | add'; }
 ann_has() { expect "$1" calls_of_ann; }
 ann_has_at_least() { calls_of_ann | jq -e ". >= $1"; }
-rows_and_notes() { bill "$(months_ago "$1")" '[.rows, .missing | length]'; }
+# Leaves out the note about consumers, which each legacy_cursor causes.
+rows_and_notes() { bill "$(months_ago "$1")" '[.rows, (.missing | map(select(contains("consumers") | not))) | length]'; }
 legacy_cursor() { request portal-svc totals.cursor "{\"month\": \"$month\", \"after\": ${1:-0}, \"until\": ${2:-0}}"; }
 
 test_1_statistics_do_not_evict_the_bill() {
@@ -77,7 +78,7 @@ test_1_statistics_do_not_evict_the_bill() {
 	bulk events 70
 	eventually ann_has 70
 	# A new installation has lost nothing.
-	bill "$month" .missing | fails grep 'may be missing'
+	bill "$month" .missing | fails grep -E 'may be missing|consumers'
 	# The first events expire, so they cannot be counted again.
 	request watcher "\$JS.API.STREAM.UPDATE.USAGE" "$(stream USAGE '.config.max_msgs = 5 | .config')"
 	bulk statistics 200
@@ -192,7 +193,7 @@ test_6_a_large_bill_needs_little_memory_and_delays_no_other_request() { # full (
 	exec {json}< <(get "usage/$month")
 	read -rn1 -u "$json"
 	curl -sf "$portal/oauth2/jwks"
-	same "70000 $((70000 * 12360))" "$(get "usage/$month.csv" | awk -F, 'NR > 1 { n += $8 } END { print NR - 1, n }')"
+	same "70000 $((70000 * 12360))" "$(get "usage/$month.csv" | awk -F, 'NR > 1 && $8 { rows++; n += $8 } END { print rows, n }')"
 	same 70000 "$({ echo '{' && cat <&"$json"; } | jq '.rows | length')"
 	is_sanitized || awk '/VmHWM/ { print; exit $2 > 48 * 1024 }' "/proc/$portal_pid/status"
 
@@ -221,6 +222,39 @@ test_8_a_report_covers_only_the_days_that_the_bus_still_has() {
 	# Half of the days remain, and the oldest of them may be incomplete.
 	limit TOTALS '.state.bytes / 2'
 	expect '[19,19,19]' period 90
+}
+
+test_9_apictl_prints_the_bill_and_the_callers_of_consumers() {
+	local apictl=$bin/apictl password
+	usage() { "$apictl" usage "$@" 2>"$TMP/notes" | tr -s " "; }
+	refuses() { { fails "$apictl" usage "${@:2}"; } 2>&1 | grep -F -- "$1"; }
+	new_bus
+	legacy_cursor
+	new_portal
+	password=$(admin_password)
+	HOME=$(mktemp -dp "$TMP")
+	refuses 'apictl add-env' --month "$month"
+	"$apictl" add-env -e k8s --apim="$portal"
+	"$apictl" login k8s -u admin --password-stdin <<<"$password"
+	bulk events 1
+	bulk consumer ann 2
+	bulk consumer bolt 4 news
+	eventually expect "OWNER KIND API VERSION PLAN CALLS SUCCEEDED 4XX 5XX REFUSED SANDBOX COST ESTIMATED
+ann consumer default/store v1 pro 2 2 0 0 0 0 0 0
+ann portal default/store v1 Business 1 1 0 0 0 0 0 0
+bolt consumer default/news v1 pro 4 4 0 0 0 0 0 0" usage --month "$month"
+	grep '^Note: The totals of consumers are incomplete' "$TMP/notes"
+	same "$(get "usage/$month.csv")" "$("$apictl" usage --month "$month" -o csv -e k8s)"
+	eventually expect "CALLER KIND OWNER API VERSION CALLS
+ann client <none> default/store v1 2
+till application ann default/store v1 1" usage store --days 30
+	usage store -n default
+	grep '^Note: The portal has only . of the last 30 days' "$TMP/notes"
+	refuses 'API "store" is not among' store -n other
+	refuses 'expected a month such as' --month ../apis
+	refuses 'or an earlier one' --month 2999-01
+	refuses 'expected 1 to 90' store --days 91
+	refuses 'give either' store --month "$month"
 }
 
 run_tests
