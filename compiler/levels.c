@@ -86,7 +86,7 @@ const char *levels_locate_extension(
 	if (row->is_root_extension && op)
 		return arena_printf(a,
 			"add the rule {match: \"%s %.200s\", %s: ...} to spec.operations of the API",
-			method_name(op->method), op->template, row->field);
+			operation_method(op), op->template, row->field);
 	if (row->is_root_extension)
 		return arena_printf(a,
 			"set %s in a rule of the API's spec.operations, or move it to the root for the whole API",

@@ -217,6 +217,9 @@ struct toolkit_inputs {
 	/* The API's fields that are settings, as its spec has them: {"basePath": "/orders", …}.
 	 * They replace the extensions of all documents. NULL: none. */
 	const struct json *fields;
+	/* These methods get the first bits of enum method, so that two revisions can share them.
+	 * May be NULL. */
+	const struct contract_words *other_methods;
 	/* The inputs are no edit: some release has accepted them. Errors that are newer than that
 	 * release are then warnings, and the contract refuses the calls that are in doubt. */
 	bool is_accepted_revision;

@@ -5,6 +5,7 @@
 
 #include "compiler/openapi/model.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/limit/period.h"
 #include "gateway/core/mcp/tool.h"
 #include "lib/api/document/outline.h"
@@ -182,7 +183,7 @@ static const char *tool_name(const struct contract_api *api, const struct contra
 static struct json *operation_json(struct arena *a, const struct operations_source *from,
 	const char *path, const char *key, const struct contract_operation *op)
 {
-	const char *method = method_name(op->method);
+	const char *method = api_method_name(from->api, op->method);
 	const struct json *in_document = outline_operation(a, from->root, method, key);
 	const struct vec tags = json_texts(a, json_get(in_document, "tags"));
 	struct json *json = json_format(a, "{'method':%s,'path':%s}", method, path);
@@ -273,7 +274,8 @@ struct json *operations_to_json(struct arena *a, const struct operations_source 
 
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++)
-			operation_add_variants(a, from, &keys, api->paths[i].template,
-				&api->paths[i].operations[k], list);
+			if (!api->paths[i].operations[k].needs_listing)
+				operation_add_variants(a, from, &keys, api->paths[i].template,
+					&api->paths[i].operations[k], list);
 	return list;
 }

@@ -9,6 +9,7 @@
 #include "cli/manifests/folder.h"
 #include "cli/manifests/report.h"
 #include "compiler/explain/explain.h"
+#include "gateway/core/contract/method.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -98,10 +99,9 @@ struct json *explain_paths(struct arena *a, const struct vec *paths,
 	const char *names;
 	struct inputs in;
 
-	/* Two arguments are read as METHOD PATH. If the first is not a known method, the user
+	/* Two arguments are read as METHOD PATH. If the first is not a method, the user
 	 * probably wrote NAME PATH. */
-	if (call->method && !call->api.name &&
-		method_parse(call->method, strlen(call->method)) == METHOD_OTHER) {
+	if (call->method && !call->api.name && !method_is_forwardable(span_of(call->method))) {
 		err_set(err, ERR_INVALID, "the call has no method; write one such as GET %.300s",
 			call->target);
 		return NULL;

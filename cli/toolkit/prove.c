@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -232,7 +233,7 @@ static bool refuses_strangers(const struct gateway *g, const struct contract_api
 {
 	const char *fault = api->transport.client_cert == CLIENT_CERT_MANDATORY ? "\"code\":900901"
 										: "\"code\":900902";
-	const char *method = method_name(op->method);
+	const char *method = api_method_name(api, op->method);
 	struct answer answer = { .text = "" };
 
 	if (!ask(g, method, path, &answer, err))
@@ -277,7 +278,7 @@ static bool prove_api(
 			const struct gateway here = { tmp, g->host, g->port, g->routes };
 			const char *path = path_to_call(&here, api, &api->paths[p]);
 
-			if (op->secured && !path)
+			if (op->needs_listing || (op->secured && !path))
 				continue;
 			/* Only http is spoken here. */
 			if (op->secured && api->transport.only != TRANSPORT_HTTPS &&

@@ -3,6 +3,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
@@ -112,10 +113,10 @@ static void show_endpoint(struct str *s, const char *lead, const struct contract
 		str_addf(s, " (%s)", e->name);
 }
 
-static void show_operation(struct str *s, const struct contract *c, const char *template,
-	const struct contract_operation *op)
+static void show_operation(struct str *s, const struct contract *c, const char *method,
+	const char *template, const struct contract_operation *op)
 {
-	str_addf(s, "    %-7s %-40s ", method_name(op->method), template);
+	str_addf(s, "    %-7s %-40s ", method, template);
 	show_security(s, c, op);
 	show_claims(s, &op->claims);
 	if (op->endpoint != SIZE_MAX)
@@ -149,13 +150,16 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 	str_addc(s, '\n');
 }
 
-static void show_path(struct str *s, const struct contract *c, const struct contract_path *p)
+static void show_path(struct str *s, const struct contract *c, const struct contract_api *api,
+	const struct contract_path *p)
 {
 	for (size_t i = 0; i < p->n_operations; i++)
-		show_operation(s, c, p->template, &p->operations[i]);
-	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
+		if (!p->operations[i].needs_listing)
+			show_operation(s, c, api_method_name(api, p->operations[i].method),
+				p->template, &p->operations[i]);
+	for (unsigned int m = METHOD_GET; m < api_methods_end(api); m <<= 1)
 		if (p->hidden & m)
-			str_addf(s, "    %-7s %-40s hidden\n", method_name((enum method)m),
+			str_addf(s, "    %-7s %-40s hidden\n", api_method_name(api, (enum method)m),
 				p->template);
 }
 
@@ -279,7 +283,7 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		if (api->traffic.cache_s > 0)
 			str_addf(&s, "    responses cached, at most %u s\n", api->traffic.cache_s);
 		for (size_t p = 0; p < api->n_paths; p++)
-			show_path(&s, c, &api->paths[p]);
+			show_path(&s, c, api, &api->paths[p]);
 	}
 	str_add(&s, c->n_issuers ? "issuers\n" : "no issuers\n");
 	for (size_t i = 0; i < c->n_issuers; i++)

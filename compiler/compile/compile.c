@@ -21,6 +21,7 @@
 #include "compiler/openapi/model.h"
 #include "compiler/route/health.h"
 #include "compiler/route/put.h"
+#include "compiler/route/unlisted.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/traffic.h"
 #include "gateway/core/auth/backend_jwt.h"
@@ -322,6 +323,7 @@ static void put_path(struct compiler *k, const struct contract_api *api,
 		struct contract_operation *compiled = &to->operations[to->n_operations++];
 
 		put_operation(k, op, compiled);
+		compiled->other_method = method_is_other(op->method) ? op->method : 0;
 		shared_values_put(k->shared, api, op, compiled);
 		operation_inherit(api, compiled);
 		if (api_uses_forward_auth(api))
@@ -435,6 +437,8 @@ static struct contract *emit(struct compiler *k)
 	prefixes_check(&k->models);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
 	trusted_headers_withhold(&k->whole, &k->models);
+	vec_foreach (struct model *, m, &k->models)
+		unlisted_methods_decide(m);
 	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models)

@@ -230,14 +230,14 @@ static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 		reader_warn(r, "KeysLackScopes", s->place,
 			"names API keys, which have no scopes, so operations with scopes refuse them, such as %s %.200s; "
 			"give those a rule with scopes: [] to admit keys, or with their scopes to confirm it",
-			method_name(op->method), op->template);
+			operation_method(op), op->template);
 	if (kept.n > 0)
 		s->names = kept;
 	else if (s->names.n > 0)
 		reader_refuse(r, "SecurityNotUsable", s->place,
 			"names only API keys, which have no scopes, but %s %.200s needs scopes; "
 			"declare spec.consumers in the Security, add a Security for tokens, or give the operation a rule with scopes: []",
-			method_name(op->method), op->template);
+			operation_method(op), op->template);
 }
 
 void requirements_resolve(

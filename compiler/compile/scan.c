@@ -92,7 +92,7 @@ static void add_operation(struct arena *a, const struct model *m, const struct m
 	ret->accepts_any_scope |= !op->contract.all_scopes;
 	if (!ret->unconfirmed_scopes && scopes_are_unconfirmed(m, op))
 		ret->unconfirmed_scopes =
-			arena_printf(a, "%s %.200s", method_name(op->method), op->template);
+			arena_printf(a, "%s %.200s", operation_method(op), op->template);
 	if (!op->security || op->security->names.n == 0) {
 		ret->needs_default_security = true;
 		ret->has_unnamed_security = true;

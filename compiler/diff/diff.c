@@ -21,6 +21,8 @@
 #include "compiler/extension.h"
 #include "compiler/guard/fall.h"
 #include "compiler/lint/matches.h"
+#include "compiler/route/methods.h"
+#include "compiler/route/unlisted.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -137,17 +139,17 @@ static void shadow_compare(struct diff *d, const struct model_path *old,
 		const struct model_operation *now = path_operation(added, op->method);
 		const bool is_hidden = added->operations.n == 0 || (added->hidden & op->method);
 
-		if ((d->only && op != d->only) ||
+		if ((d->only && op != d->only) || operation_is_unlisted(op) ||
 			!template_takes_calls(d, added->template, old->template, op) ||
 			(old->is_route && route_keeps_calls(d, old, fresh, added, op->method)))
 			continue;
 		takes_calls = true;
-		if (now)
+		if (now && !now->contract.needs_listing)
 			takeover_compare(d, old, op, now);
 		else
 			reader_refuse(d->fresh, "OperationRemoved", added->place,
 				"hides %s %.200s: calls that match both paths get %d",
-				method_name(op->method), old->template, is_hidden ? 404 : 405);
+				operation_method(op), old->template, is_hidden ? 404 : 405);
 	}
 	if (takes_calls)
 		implied_compare(d, old, added);
@@ -208,6 +210,9 @@ static void paths_compare(
 {
 	if (fresh)
 		implied_compare(d, old, fresh);
+	if (fresh && !d->only && old->others_are_like && !fresh->others_are_like)
+		reader_note(d->fresh, fresh->place,
+			"no longer forwards an application's own methods, such as PROPFIND; list those that callers send");
 	if (fresh && !old->is_route && !d->only)
 		omitted_methods_compare(d, old, fresh);
 	vec_foreach (const struct model_operation *, op, &old->operations) {
@@ -216,8 +221,14 @@ static void paths_compare(
 		/* The bit mask `hidden` also includes the methods that an overlay has removed. */
 		const bool is_hidden = fresh && (fresh->hidden & ~fresh->removed & op->method);
 
-		if (d->only && op != d->only)
+		if ((d->only && op != d->only) || op->contract.needs_listing)
 			continue;
+		/* Such a method changes with the usual ones of its route, unless a route now lists
+		 * it. */
+		if (operation_is_unlisted(op) && (!now || operation_is_unlisted(now)))
+			continue;
+		if (now && now->contract.needs_listing)
+			now = NULL;
 		/* `spanning` identifies a parameter whose value may span several segments. */
 		if (now && old->spanning && old->spanning != fresh->spanning)
 			reader_refuse(d->fresh, "OperationRemoved", now->place,
@@ -230,7 +241,8 @@ static void paths_compare(
 		else
 			removal_report(d, op, is_hidden);
 	}
-	for (unsigned int method = METHOD_GET; !d->only && method < METHOD_OTHER; method <<= 1)
+	for (unsigned int method = METHOD_GET;
+		!d->only && method < api_methods_end(&d->old_model->contract); method <<= 1)
 		if (old->hidden & method && !(fresh && model_path_operation(d->fresh_model, fresh,
 							       (enum method)method)))
 			(void)diff_report_weaker_heir(d,
@@ -420,18 +432,27 @@ static struct vec models_read(
 		if (m)
 			vec_add(a, &models, m);
 	}
-	if (ret->errors == 0)
-		matches_check(&models);
+	if (ret->errors > 0)
+		return models;
+	matches_check(&models);
+	vec_foreach (struct model *, m, &models)
+		unlisted_methods_decide(m);
 	return models;
 }
 
-/* The old version may have errors that only edits get, and the new one may be their remedy. */
-static const struct toolkit_inputs *inputs_accepted(
-	struct arena *a, const struct toolkit_inputs *in)
+static struct toolkit_inputs *inputs_copy(struct arena *a, const struct toolkit_inputs *in)
 {
 	struct toolkit_inputs *copy = arena_alloc(a, sizeof(*copy));
 
 	*copy = *in;
+	return copy;
+}
+
+/* The old version may have errors that only edits get, and the new one may be their remedy. */
+static struct toolkit_inputs *inputs_accepted(struct arena *a, const struct toolkit_inputs *in)
+{
+	struct toolkit_inputs *copy = inputs_copy(a, in);
+
 	copy->is_accepted_revision = true;
 	return copy;
 }
@@ -448,13 +469,30 @@ static struct model *successor_find(const struct model *old, const struct vec *m
 	return NULL;
 }
 
+/* Reads both versions so that each other method has the same bit in them. */
+static void versions_read(struct arena *a, struct toolkit_inputs before,
+	struct toolkit_inputs after, struct toolkit_diagnostics *found, struct vec *ret_olds,
+	struct vec *ret_news)
+{
+	struct contract_words *listed = arena_alloc(a, sizeof(*listed));
+
+	methods_add_listed(a, before.fields, listed);
+	methods_add_listed(a, after.fields, listed);
+	before.other_methods = listed;
+	*ret_olds = models_read(a, inputs_accepted(a, &before), found);
+	if (ret_olds->n > 0)
+		after.other_methods =
+			&((const struct model *)ret_olds->at[0])->contract.other_methods;
+	*ret_news = models_read(a, inputs_copy(a, &after), found);
+}
+
 void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret, struct vec *ret_broken)
 {
-	const struct vec olds = models_read(a, inputs_accepted(a, before), ret);
-	const struct vec news = models_read(a, after, ret);
 	struct diff d = { .a = a, .before = before, .after = after };
+	struct vec olds, news;
 
+	versions_read(a, *before, *after, ret, &olds, &news);
 	if (ret->errors > 0)
 		return;
 	/* Drops the readers' warnings, which `check` reports. */

@@ -20,9 +20,9 @@ static void operation_add(struct release *r, struct model *m, const struct model
 		.model = m,
 		.op = op,
 		.name = arena_printf(
-			a, "%s %.100s%.100s", method_name(op->method), m->base_path, p->template),
+			a, "%s %.100s%.100s", operation_method(op), m->base_path, p->template),
 		.key = span_of(arena_printf(
-			a, "%s %s", method_name(op->method), contract_template_shape(a, path))),
+			a, "%s %s", operation_method(op), contract_template_shape(a, path))),
 		.template = span_of(str_lower(a, path)),
 		.spanning = p->spanning ? n_base + p->spanning : 0,
 	};

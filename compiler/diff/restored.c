@@ -217,7 +217,7 @@ void restored_rule_extend(struct arena *a, struct json *rules,
 	if (!json_get(rules, strict->name))
 		json_set(a, rules, strict->name,
 			json_format(a, "{'match':%s,'optional':true}",
-				rule_route_text(a, strict->op->method, strict->op->template)));
+				rule_route_text(a, strict->op, strict->op->template)));
 	guard_value_set(a, json_sub(a, rules, strict->name), g, value_merge(a, strict->op, g));
 }
 

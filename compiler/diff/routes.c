@@ -36,7 +36,7 @@ static const struct model_operation *heir_in(
 {
 	const struct model_operation *op = model_path_find_operation(path, old->method);
 
-	if (!op || (!old->route && !op->route) ||
+	if (!op || op->contract.needs_listing || (!old->route && !op->route) ||
 		!route_template_precedes(old->template, path->template))
 		return NULL;
 	return diff_path_gets_calls(d, d->fresh_model, path, old->template, old->method) ? op

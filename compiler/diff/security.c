@@ -310,7 +310,7 @@ void diff_security(
 		reader_refuse(d->fresh, "GuardDropped", fresh->place,
 			"would admit callers of a listed Security whom the old document kept out; "
 			"keep its `security`, or accept the change with a rule that sets security for \"%s %.200s\"",
-			method_name(fresh->method), fresh->template);
+			operation_method(fresh), fresh->template);
 		return;
 	}
 	/* The claims are compared in both directions: first to find callers who lose access, and

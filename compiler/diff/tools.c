@@ -45,7 +45,7 @@ static void tools_compare(
 	if (!operations_are_same(d->a, old->op, fresh->op)) {
 		reader_refuse(d->fresh, "ToolChanged", fresh->op->place,
 			"the tool \"%s\" called %s %.200s before", x->name,
-			method_name(old->op->method), old->op->template);
+			operation_method(old->op), old->op->template);
 		return;
 	}
 	for (const struct mcp_argument *p = x->arguments; p < x->arguments + x->n_arguments; p++) {

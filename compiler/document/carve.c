@@ -35,11 +35,12 @@ struct named_call {
 };
 
 /* Parses a text such as "DELETE /users/{id}". Returns false unless that is one method and path. */
-static bool call_parse(struct arena *a, const char *text, struct named_call *ret)
+static bool call_parse(struct model *m, const char *text, struct named_call *ret)
 {
+	struct arena *a = m->reader.a;
 	const size_t n = strcspn(text, " ");
 
-	ret->method = method_parse(text, n);
+	ret->method = api_find_method(&m->contract, (struct span){ text, n });
 	ret->template = text[n] ? model_path_template(a, text + n + 1) : NULL;
 	return ret->template && !strchr(ret->template, '*') &&
 	       contract_template_ok(ret->template, &(struct err){ 0 });
@@ -123,18 +124,21 @@ static void uncarved_calls_refuse(struct model *m, const struct map *by_shape,
 
 		operation_refuse_part(m, op, common);
 		if (!own)
-			rule->refused_call = rule_route_text(r->a, call.method, call.template);
+			rule->refused_call = arena_printf(r->a, "%s %s",
+				api_method_name(&m->contract, call.method), call.template);
 		reader_warn(r, "Unreachable", place_get(r, rule->place, "match"),
 			"its guard cannot be applied on %s, so the gateway refuses %s %.200s; %s",
-			operation_describe(r->a, op), method_name(call.method), common,
+			operation_describe(r->a, op), api_method_name(&m->contract, call.method),
+			common,
 			str_eq(common, call.template) ? "describe that operation in a document"
 						      : "add a rule for that path");
 	}
 }
 
 /* Returns the calls (struct named_call *) that the rule must guard even without an operation. */
-static struct vec guarded_calls(struct arena *a, const struct model_rule *rule)
+static struct vec guarded_calls(struct model *m, const struct model_rule *rule)
 {
+	struct arena *a = m->reader.a;
 	struct vec texts = { 0 }, calls = { 0 };
 
 	if (rule->prefix || !rule_has_guard(rule))
@@ -147,10 +151,25 @@ static struct vec guarded_calls(struct arena *a, const struct model_rule *rule)
 	vec_foreach (const char *, text, &texts) {
 		struct named_call *call = arena_alloc(a, sizeof(*call));
 
-		if (call_parse(a, text, call))
+		if (call_parse(m, text, call))
 			vec_add(a, &calls, call);
 	}
 	return calls;
+}
+
+/* The gateway gets only the calls that a rule has matched, so it would not know this guard. */
+static void unlisted_method_refuse(struct model *m, const struct model_rule *rule)
+{
+	struct reader *r = &m->reader;
+	const char *text = rule->operation_id;
+
+	if (!text || rule->shape || rule->operations.n > 0 || !rule->is_optional ||
+		!rule_route_shape(r->a, text) || !rule_has_guard(rule))
+		return;
+	reader_refuse_edit(r, "InvalidRule", place_get(r, rule->place, "match"),
+		"the rule has no effect",
+		"no route lists the method of \"%.200s\", so the rule cannot guard it; add a route that lists this method",
+		text);
 }
 
 void carve_guarded_paths(struct model *m)
@@ -163,7 +182,8 @@ void carve_guarded_paths(struct model *m)
 	struct vec *calls = arena_alloc(a, m->rules.n * sizeof(*calls));
 
 	vec_foreach (const struct model_rule *, rule, &m->rules) {
-		calls[rule_i] = guarded_calls(a, rule);
+		unlisted_method_refuse(m, rule);
+		calls[rule_i] = guarded_calls(m, rule);
 		vec_foreach (const struct named_call *, call, &calls[rule_i])
 			path_carve(m, &by_shape, *call);
 	}

@@ -24,6 +24,7 @@
 #include "compiler/openapi/transport.h"
 #include "compiler/overlay/removed.h"
 #include "compiler/policy/apply.h"
+#include "compiler/route/methods.h"
 #include "compiler/setting/access.h"
 #include "compiler/setting/affinity.h"
 #include "compiler/setting/authorization.h"
@@ -329,6 +330,9 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	(void)scope_groups_read(r); /* only the portal applies them */
 	if (!backends_are_given(m, NULL))
 		endpoint_read_named(r, m, root);
+	if (in->other_methods)
+		m->contract.other_methods = *in->other_methods;
+	methods_add_listed(a, in->fields, &m->contract.other_methods);
 	rules_read(m);
 	paths_read(r, m, root);
 	if (!m->securities)

@@ -128,7 +128,7 @@ static void interface_read(
 {
 	op->id = op->operation_id;
 	if (str_empty(op->id) || strlen(op->id) > 256)
-		op->id = arena_printf(r->a, "%s %s", method_name(op->method), op->template);
+		op->id = arena_printf(r->a, "%s %s", operation_method(op), op->template);
 	op->parameters = parameters_read(r, op->place, &item->parameters, &root->parameters);
 	op->request_body = place_get(r, op->place, "requestBody");
 	op->responses = place_get(r, op->place, "responses");
@@ -385,7 +385,8 @@ static void route_add(struct model *m, struct root *root, struct model_route *ro
 
 	*path = (struct model_path){ place, route->template, .is_route = true,
 		.ending = route->has_last_slash ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE };
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+	for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+		method <<= 1) {
 		if (!(route->methods & method))
 			continue;
 		struct model_operation *op = arena_alloc(a, sizeof(*op));
@@ -446,8 +447,7 @@ static void make_ids_unique(struct reader *r, const struct model *m)
 		reader_warn(r, "DuplicateOperationId", place_get(r, op->place, "operationId"),
 			"\"%.100s\" is also the operationId of another operation and is ignored here; make it unique",
 			op->id);
-		op->id =
-			arena_printf(r->a, "%s %s", method_name(op->method), all[i].path->template);
+		op->id = arena_printf(r->a, "%s %s", operation_method(op), all[i].path->template);
 	}
 	all = sorted_by_id(r, m, &n);
 	for (size_t i = 1; i < n; i++)

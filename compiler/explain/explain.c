@@ -57,6 +57,8 @@ static void call_route(
 	if (!target_read(a, ret->verdict.routed_path, &target, &why))
 		return;
 	route_find(routes, &target, &ret->route);
+	if (ret->route.api)
+		ret->method = api_find_method(ret->route.api, span_of(q->method));
 	route_fall_through(routes, &target, ret->method, &ret->route);
 	if (ret->verdict.operation)
 		verdict_set_forward(a, c, &ret->route, span_of(query), &ret->verdict);
@@ -88,8 +90,8 @@ static const char *refusal_text(
 				: "path of the document",
 			(int)call->route.rest.n, call->route.rest.at);
 	if (v->refusal == REFUSAL_NO_METHOD && v->path)
-		return arena_printf(
-			a, "%s has only %.*s", v->path->template, (int)v->allow.n, v->allow.at);
+		return arena_printf(a, "%s has only %.*s%s%s", v->path->template, (int)v->allow.n,
+			v->allow.at, v->detail ? "; " : "", v->detail ? v->detail : "");
 	if (v->refusal == REFUSAL_BAD_PATH || v->refusal == REFUSAL_TARGET_TOO_LONG)
 		return v->detail ? arena_printf(a, "%s: %s", v->reason, v->detail) : v->reason;
 	if (v->refusal != REFUSAL_NO_BASE_PATH)
@@ -122,7 +124,10 @@ static void operation_add(const struct explain_question *q, struct explained x,
 	struct json *to)
 {
 	struct arena *a = x.m->reader.a;
-	struct json *entry = json_format(a, "{'method':%s,'path':%s}", method_name(op->method),
+	const bool is_other =
+		x.call && x.call->operation && x.call->operation->method == METHOD_OTHER;
+	struct json *entry = json_format(a, "{'method':%s,'path':%s}",
+		is_other ? q->method : operation_method(op),
 		arena_printf(a, "%s%s", x.m->base_path, op->template));
 
 	x.op = op;
@@ -137,6 +142,15 @@ static void operation_add(const struct explain_question *q, struct explained x,
 	json_add(to, entry);
 }
 
+/* Returns whether the call has the settings of the path's operation i. */
+static bool call_has_operation(const struct call *call, const struct contract_path *path, size_t i)
+{
+	const struct contract_operation *own = call->verdict.operation;
+
+	return own == &path->operations[i] ||
+	       (own && own == path->other && path->others_are_like == path->operations[i].method);
+}
+
 /* Explains the call's operation, or all operations if `call` is NULL. vec_foreach declares the
  * indexes p_i and op_i. They also apply to the contract, which keeps the order of its model. */
 static void model_explain(const struct explain_question *q, struct explained x,
@@ -146,7 +160,8 @@ static void model_explain(const struct explain_question *q, struct explained x,
 		const struct contract_path *path = &x.api->paths[p_i];
 
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (!call || call->verdict.operation == &path->operations[op_i])
+			if (call ? call_has_operation(call, path, op_i)
+				 : !path->operations[op_i].needs_listing)
 				operation_add(q, x, op, &path->operations[op_i], to);
 		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
 			if (!call || (call_is_hidden(call) && call->route.path == path &&

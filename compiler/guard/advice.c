@@ -114,7 +114,7 @@ const char *operation_holder_text(struct arena *a, const struct model_operation 
 	if (op->route)
 		return "this route";
 	return arena_printf(a, "a rule with match: \"%s %.200s\" in spec.operations",
-		method_name(op->method), op->template);
+		operation_method(op), op->template);
 }
 
 static const char *list_add(struct arena *a, const char *list, const char *word, const char *item)

@@ -49,7 +49,7 @@ static const struct model_operation *closed_operation_find(struct model *m,
 
 	if (!narrow->is_route && !operation_takes_undocumented(op))
 		return NULL;
-	return operation_is_closed(op) ? NULL : op;
+	return operation_is_closed(op) || operation_is_unlisted(op) ? NULL : op;
 }
 
 /* Returns the settings of `wide` for a route with the narrower template, each after a comma. */
@@ -102,7 +102,8 @@ static void path_check(
 	const struct vec others = path_index_find(index, own->template);
 	struct vec closed = { 0 };
 
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+	for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+		method <<= 1) {
 		const struct model_operation *op =
 			closed_operation_find(m, &others, narrow, (enum method)method);
 
@@ -116,7 +117,7 @@ static void path_check(
 		vec_foreach (const struct model_operation *, op, &closed)
 			if (op->route == route) {
 				methods = arena_printf(a, "%s%s%s", methods, last ? ", " : "",
-					method_name(op->method));
+					operation_method(op));
 				last = op;
 			}
 		if (last)

@@ -76,7 +76,8 @@ unsigned int route_fallback_methods(
 {
 	unsigned int methods = 0;
 
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+	for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+		method <<= 1) {
 		const struct model_operation *op =
 			model_path_find_operation(wide, (enum method)method);
 

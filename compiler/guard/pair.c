@@ -401,8 +401,7 @@ static const char *release_remedy(
 static const char *operation_address(
 	struct arena *a, const struct model *m, const struct model_operation *op)
 {
-	return arena_printf(
-		a, "%s %.100s%.100s", method_name(op->method), m->base_path, op->template);
+	return arena_printf(a, "%s %.100s%.100s", operation_method(op), m->base_path, op->template);
 }
 
 static const char *change_describe(struct arena *a, const struct guard_pair *pair,

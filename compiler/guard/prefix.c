@@ -158,7 +158,7 @@ static void route_report(const struct check *c, const struct model_operation *mi
 	if (lost)
 		reader_refuse_edit(r, "GuardDropped", match, CONSEQUENCE,
 			"%s; to exempt these calls, also add a last rule such as {match: \"%s %.200s\", %s}",
-			text, method_name(missed->method), common,
+			text, operation_method(missed), common,
 			guard_lifting_line(r->a, lost->field));
 	else
 		reader_warn(r, "SettingDropped", match, "%s", text);
@@ -189,8 +189,8 @@ static void parameter_check(const struct check *c, size_t i)
 			missed = op;
 			lost = guard;
 		}
-		methods = methods ? arena_printf(r->a, "%s, %s", methods, method_name(op->method))
-				  : method_name(op->method);
+		methods = methods ? arena_printf(r->a, "%s, %s", methods, operation_method(op))
+				  : operation_method(op);
 	}
 	if (!missed)
 		return;

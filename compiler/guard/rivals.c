@@ -83,7 +83,8 @@ static unsigned int methods_withheld(
 {
 	unsigned int methods = 0;
 
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+	for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+		method <<= 1) {
 		const struct model_operation *other =
 			model_path_find_operation(p, (enum method)method);
 

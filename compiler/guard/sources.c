@@ -157,7 +157,7 @@ static const char *entry_remedy(
 	return arena_printf(a,
 		"to keep it, repeat it there, or add a last rule with match: \"%s %.200s\" and %s; "
 		"to lift it, remove it here, or write %s in that rule",
-		method_name(s->op->method), s->op->template,
+		operation_method(s->op), s->op->template,
 		advice_keeping_line(a, s->guard, policy_merge(a, s->row, strong->place.at, needed)),
 		guard_lifting_line(a, s->row->field));
 }

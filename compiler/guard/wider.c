@@ -129,7 +129,8 @@ struct vec wider_pairs(const struct model *m, const struct path_index *index)
 			continue;
 		const struct vec others = path_index_find(index, own->template);
 
-		for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+		for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+			method <<= 1) {
 			const struct model_operation *op =
 				model_path_operation(m, own->path, (enum method)method);
 

@@ -54,7 +54,7 @@ static void operation_check(struct model *m, const struct model_operation *op,
 	if (is_elsewhere)
 		reader_warn(&m->reader, "BackendDropped", op->place,
 			"has its own backend, but its calls go to spec.backends; choose its backend with a rule such as {match: \"%s %.200s\", backends: [{url: URL}]}",
-			method_name(op->method), op->template);
+			operation_method(op), op->template);
 	if (!declared)
 		return;
 	endpoint_check(&m->reader, declared);

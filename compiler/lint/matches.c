@@ -17,7 +17,7 @@ enum {
 static const char *operation_suggestion(
 	struct arena *a, const struct model *m, const struct model_operation *op, const char *match)
 {
-	const char *route = rule_route_text(a, op->method, op->template);
+	const char *route = rule_route_text(a, op, op->template);
 
 	json_foreach (tag, op->tags)
 		if (json_is_str(tag)) {
@@ -33,7 +33,7 @@ static const char *operation_suggestion(
 		return op->operation_id;
 	/* The route may be misspelt, lack its method, or include the base path. */
 	if (word_is_close(match, route) || str_eq(match, op->template) ||
-		str_eq(match, arena_printf(a, "%s %s%s", method_name(op->method),
+		str_eq(match, arena_printf(a, "%s %s%s", operation_method(op),
 				      m->base_path ? m->base_path : "", op->template)))
 		return route;
 	return NULL;
@@ -76,7 +76,7 @@ static void opening_note(const struct vec *models, size_t i)
 
 		if (op)
 			str_addf(&routes, "%s%s %.200s%.200s", n_documents++ > 0 ? ", " : "",
-				method_name(op->method), m->base_path, op->template);
+				operation_method(op), m->base_path, op->template);
 	}
 	if (n_documents > 1)
 		vec_add(r->a, &r->diagnostics->notes,

@@ -187,6 +187,8 @@ const char *obstacle_of_retry_on(const struct rule_use *use)
 
 	if (use->op->method & (METHOD_POST | METHOD_PATCH))
 		return "POST and PATCH are never retried after a response; match another method, or remove the setting";
+	if (method_is_other(use->op->method))
+		return "an application's own methods are never retried after a response; match another method, or remove the setting";
 	/* compile_check_retry_on refuses the same in a rule. */
 	if (obstacle || !use->rule->is_route || backends_are_retried(use->op, use->op->production))
 		return obstacle;

@@ -66,8 +66,10 @@ static bool is_origin(struct reader *r, struct place p, const char *word)
 
 static bool is_method(struct reader *r, struct place p, const char *word)
 {
-	if (str_eq(word, "*") || method_parse(word, strlen(word)) != METHOD_OTHER)
+	if (str_eq(word, "*") || method_is_forwardable(span_of(word))) {
+		method_warn_misspelt(r, "InvalidCors", p, word);
 		return true;
+	}
 	return reader_refuse(r, "InvalidCors", p,
 		"\"%.100s\" is not an HTTP method, expected one such as \"GET\"", word);
 }

@@ -541,7 +541,7 @@ void endpoint_check_relative_server(struct reader *r, const struct model_operati
 		reader_warn(r, "UrlsIgnored", place_get(r, p, "servers"),
 			"\"%.100s\" is not used, because the backend does not come from the document's servers; "
 			"give the operation a backend with that path, in a rule such as {match: \"%s %.200s\", backends: [{url: URL}]}",
-			url, method_name(op->method), op->template);
+			url, operation_method(op), op->template);
 }
 
 static bool targets_are_among(const struct model_endpoint *some, const struct model_endpoint *all)

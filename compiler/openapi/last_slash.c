@@ -38,6 +38,6 @@ unsigned int path_bare_methods(const struct model *m, const struct model_path *p
 		else
 			others |= op->method;
 	if (bare && !others)
-		return METHOD_OTHER - 1;
+		return METHOD_ALL;
 	return bare & METHOD_GET ? bare | METHOD_HEAD : bare;
 }

@@ -118,6 +118,16 @@ const struct model_operation *model_path_operation(
 				   : model_path_find_operation(p, method);
 }
 
+const char *operation_method(const struct model_operation *op)
+{
+	return op->route ? api_method_name(op->route->api, op->method) : method_name(op->method);
+}
+
+bool operation_is_unlisted(const struct model_operation *op)
+{
+	return op->route && !op->route->lists_methods && method_is_other(op->method);
+}
+
 bool operation_is_closed(const struct model_operation *op)
 {
 	return op->is_hidden || op->contract.fixed_response;
@@ -197,7 +207,7 @@ struct place operation_media_list(
 const char *operation_describe(struct arena *a, const struct model_operation *op)
 {
 	return op->route ? arena_printf(a, "the route %.200s", op->route->name)
-			 : arena_printf(a, "%s %.200s", method_name(op->method), op->template);
+			 : arena_printf(a, "%s %.200s", operation_method(op), op->template);
 }
 
 struct map model_paths_by_shape(struct arena *a, const struct model *m)

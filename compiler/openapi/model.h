@@ -10,6 +10,7 @@
 
 #include "compiler/openapi/reader.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/validate/parameter.h"
 #include "lib/base/map.h"
 #include "lib/base/vec.h"
@@ -141,6 +142,7 @@ struct model_route {
 	const char *name;	/* the template, after the methods if it lists any: "GET,PUT /x" */
 	const char *template;	/* decoded */
 	unsigned int methods;	/* without HEAD, and without those of another route for this path */
+	const struct contract_api *api; /* of its model, which names the bits of `methods` */
 	bool lists_methods;
 	bool takes_undocumented; /* see compiler/guard/undocumented.h */
 	bool has_last_slash;
@@ -220,7 +222,8 @@ struct model_path {
 	uint32_t hidden;	      /* as in the contract */
 	uint32_t removed;	      /* those of them that an overlay has removed */
 	struct vec hidden_operations; /* struct model_operation *: the others */
-	bool is_route;		      /* a documented path has only carved operations of routes */
+	const struct model_operation *others_are_like; /* as in the contract, or NULL */
+	bool is_route; /* a documented path has only carved operations of routes */
 };
 
 struct model {
@@ -296,6 +299,13 @@ const struct model_operation *operation_removed(
 /* Works like model_path_find_operation, but also returns an operation that has been removed. */
 const struct model_operation *model_path_operation(
 	const struct model *m, const struct model_path *p, enum method method);
+
+/* Returns the name of the operation's method, even if that is an application's own. */
+const char *operation_method(const struct model_operation *op);
+
+/* Returns whether op stands for one of the API's other methods in a route without `methods`. Such
+ * operations are compared like all others, and route/unlisted.h decides whether they get calls. */
+bool operation_is_unlisted(const struct model_operation *op);
 
 /* Returns whether the operation calls no backend, because it is hidden or has `respond`. */
 bool operation_is_closed(const struct model_operation *op);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "gateway/core/contract/contract.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -43,6 +44,22 @@ bool word_is_close(const char *word, const char *known)
 	if (strlen(known) < LONG_WORD)
 		return words_are_within(word, known, 1);
 	return words_are_within(word, known, strncasecmp(word, known, STEM) == 0 ? 3 : 2);
+}
+
+void method_warn_misspelt(struct reader *r, const char *code, struct place p, const char *name)
+{
+	if (str_eq(name, "ANY") || str_eq(name, "ALL"))
+		reader_warn(
+			r, code, p, "%s means only a method of that name; list each method", name);
+	if (method_parse(name, strlen(name)) != METHOD_OTHER)
+		return;
+	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1)
+		if (words_are_within(name, method_name((enum method)method), 1)) {
+			reader_warn(r, code, p,
+				"%s is not a usual method; write %s if you mean that", name,
+				method_name((enum method)method));
+			return;
+		}
 }
 
 bool key_is_extension(const char *key)

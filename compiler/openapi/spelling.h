@@ -7,6 +7,9 @@
 /* Returns whether the words are equal except for case and typos. `word` may be NULL. */
 bool word_is_close(const char *word, const char *known);
 
+/* Warns of a name that is probably not meant as an application's own method, such as DELTE. */
+void method_warn_misspelt(struct reader *r, const char *code, struct place p, const char *name);
+
 bool key_is_extension(const char *key); /* "x-…" or "X-…" */
 
 /* Warns of a member of a document that is misspelt or misplaced. If it is a guard, the edit is

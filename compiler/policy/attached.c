@@ -88,5 +88,5 @@ void policy_add_change(struct model *m, const struct model_policy *p, const char
 
 const char *policy_route_text(struct model *m, const struct model_operation *op)
 {
-	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
+	return arena_printf(m->reader.a, "%s %.200s", operation_method(op), op->template);
 }

@@ -38,7 +38,7 @@ static const struct model_policy *limiting_policy(
 {
 	struct arena *a = m->reader.a;
 	const char *shape = arena_printf(
-		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+		a, "%s %s", operation_method(op), contract_template_shape(a, op->template));
 	const struct model_policy *p;
 
 	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
@@ -102,6 +102,10 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 		return false;
 	const struct closure closure = closure_find(m, NULL, op);
 	const bool is_closed = closure.policy != NULL;
+
+	/* Nobody has asked for this method at this route, so there is no change to report. */
+	if (operation_is_unlisted(op))
+		return is_closed;
 	const bool signs_in = op->contract.sign_in == SIGN_IN_REQUIRED;
 	const char *unclosed = signs_in ? "needs only a sign-in" : "open";
 	const struct place source =

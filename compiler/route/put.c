@@ -10,6 +10,20 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* A route without `methods` keeps the other methods, even if it must refuse them. */
+static bool others_may_fall(
+	struct model *m, const struct model_path *narrow, const struct model_path *wide)
+{
+	const struct model_operation *like = wide->others_are_like;
+
+	if (!like || (!narrow->is_route && !operation_takes_undocumented(like)))
+		return false;
+	vec_foreach (const struct model_operation *, op, &narrow->operations)
+		if (op->route && !op->route->lists_methods && !op->is_carved)
+			return false;
+	return call_may_fall(m, like, narrow);
+}
+
 static void fallbacks_put(struct model *m, const struct path_index *index,
 	const struct indexed_path *own, struct contract_path *to)
 {
@@ -20,7 +34,9 @@ static void fallbacks_put(struct model *m, const struct path_index *index,
 		if (!wide->path->is_route ||
 			!route_template_precedes(own->template, wide->template))
 			continue;
-		const unsigned int methods = route_fallback_methods(m, own->path, wide->path);
+		const unsigned int methods =
+			route_fallback_methods(m, own->path, wide->path) |
+			(others_may_fall(m, own->path, wide->path) ? METHOD_OTHER : 0);
 
 		if (methods)
 			to->fallbacks[to->n_fallbacks++] =
@@ -43,7 +59,8 @@ static void backends_put(
 
 		to->operations[op_i].backends = words_of(&keys);
 	}
-	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+	for (unsigned int method = METHOD_GET; method < api_methods_end(&m->contract);
+		method <<= 1) {
 		const struct model_operation *op =
 			model_path_find_operation(p, (enum method)method);
 
@@ -78,6 +95,8 @@ void routes_put(struct model *m, struct contract_api *api)
 	api->has_slashes_by_default = slashes_are_allowed_by_default(m);
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		backends_put(m, p, &api->paths[p_i]);
+		if (p->others_are_like)
+			api->paths[p_i].others_are_like = p->others_are_like->method;
 		if (p->is_route)
 			api->paths[p_i].bare_methods = path_bare_methods(m, p);
 		if (p->is_route || m->contract.has_partial_document)

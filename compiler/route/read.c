@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/openapi/pattern.h"
+#include "compiler/route/methods.h"
 #include "compiler/setting/row.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/value.h"
@@ -13,8 +14,6 @@
 
 enum {
 	MAX_PATH_BYTES = 1024,
-	DEFAULT_METHODS = METHOD_GET | METHOD_POST | METHOD_PUT | METHOD_PATCH | METHOD_DELETE |
-			  METHOD_OPTIONS,
 };
 
 /* Returns whether the path has another gateway's way to write a parameter or the rest of a path.
@@ -50,34 +49,6 @@ static bool path_read(struct reader *r, struct place p, struct model_route *rout
 	return true;
 }
 
-static bool methods_read(struct reader *r, struct place p, struct model_route *route)
-{
-	size_t i = 0;
-
-	route->lists_methods = p.at != NULL;
-	route->methods = p.at ? 0 : DEFAULT_METHODS;
-	if (p.at && (!json_is_array(p.at) || json_len(p.at) == 0))
-		return reader_refuse(r, "InvalidRoute", p,
-			"is %.60s; write a list such as [GET, POST], or remove the field",
-			json_text(r->a, p.at));
-	json_foreach (v, p.at) {
-		const struct place element = place_element(r, p, i++, v);
-		const struct span name = span_of(json_str(v));
-		const enum method method = method_parse(name.at, name.n);
-
-		if (method == METHOD_OTHER)
-			return reader_refuse(r, "InvalidRoute", element,
-				"is %.60s, expected GET, POST, PUT, PATCH, DELETE, OPTIONS or QUERY",
-				json_text(r->a, v));
-		route->methods |= method;
-	}
-	if ((route->methods & (METHOD_GET | METHOD_HEAD)) == METHOD_HEAD)
-		return reader_refuse(r, "InvalidRoute", p,
-			"has HEAD without GET; write GET, which includes HEAD");
-	route->methods &= ~(unsigned int)METHOD_HEAD;
-	return true;
-}
-
 static void undocumented_read(struct model *m, struct place p, struct model_route *route)
 {
 	if (!p.at)
@@ -91,10 +62,11 @@ static const char *name_of(struct arena *a, const struct model_route *route)
 	const char *name = route->template;
 	char separator = ' ';
 
-	for (unsigned int m = METHOD_QUERY; route->lists_methods && m > 0; m >>= 1)
+	for (unsigned int m = api_methods_end(route->api) >> 1; route->lists_methods && m > 0;
+		m >>= 1)
 		if (route->methods & m) {
-			name = arena_printf(
-				a, "%s%c%s", method_name((enum method)m), separator, name);
+			name = arena_printf(a, "%s%c%s",
+				api_method_name(route->api, (enum method)m), separator, name);
 			separator = ',';
 		}
 	return name;
@@ -152,7 +124,7 @@ static struct model_route *route_read(struct model *m, struct place p)
 		return NULL;
 	}
 	if (!path_read(r, place_get(r, p, "path"), route) ||
-		!methods_read(r, place_get(r, p, "methods"), route))
+		!methods_read(m, place_get(r, p, "methods"), route))
 		return NULL;
 	const struct place path = place_get(r, p, "path");
 	const char *pattern = pattern_generalize(r->a, json_str(path.at));
@@ -186,7 +158,7 @@ static bool methods_divide(struct reader *r, struct model_route *earlier, struct
 		struct model_route *general = earlier->lists_methods ? later : earlier;
 
 		general->methods &= ~(earlier->lists_methods ? earlier : later)->methods;
-		return general->methods != 0 ||
+		return general->methods & (METHOD_OTHER - 1) ||
 		       reader_refuse(r, "InvalidRoute", general->rule.place,
 			       "gets no calls, because other routes for %.200s list all its methods; remove it",
 			       general->template);
@@ -223,6 +195,7 @@ void route_list_parse(struct model *m)
 			CONTRACT_MAX_ROUTES);
 		return;
 	}
+	methods_add_opened(m);
 	json_foreach (v, list.at) {
 		struct model_route *route = route_read(m, place_element(r, list, i++, v));
 

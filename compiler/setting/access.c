@@ -194,7 +194,7 @@ static void rule_securities_apply(struct model *m, struct model_operation *op)
 		reader_refuse(&m->reader, "InvalidSecurity",
 			setting_place(m, op, "x-apim-security"),
 			"cannot be checked for %s %.200s, which %s; set %s: false for that operation, or match fewer operations",
-			method_name(op->method), op->template,
+			operation_method(op), op->template,
 			signs_in ? "needs a sign-in" : "is open", signs_in ? "signIn" : "open");
 	op->optional = false;
 	op->contract.has_rule_security = true;

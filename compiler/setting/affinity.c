@@ -95,7 +95,7 @@ static const char *operations_digest(const struct model *m, const struct model_e
 			if (op->production != e)
 				continue;
 			const char *route = arena_printf(
-				m->reader.a, "%s %s", method_name(op->method), op->template);
+				m->reader.a, "%s %s", operation_method(op), op->template);
 
 			siphash(key, route, strlen(route), hash);
 			sum += hash[0];

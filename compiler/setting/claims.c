@@ -52,5 +52,5 @@ void claims_read_setting(const struct setting *s)
 	if (model_operation_is_open(s->op) && s->op->contract.claims.n > 0)
 		reader_refuse(s->r, "InvalidSecurity", s->p,
 			"cannot be checked for %s %.200s, which is open; close it by a later rule with open: false, or drop its claims by one with claims: {}",
-			method_name(s->op->method), s->op->template);
+			operation_method(s->op), s->op->template);
 }

@@ -32,7 +32,7 @@ char *rule_route_shape(struct arena *a, const char *text)
 	const size_t n = strcspn(text, " ");
 	char *path;
 
-	if (method_parse(text, n) == METHOD_OTHER || !str_starts(text + n, " /"))
+	if (!method_is_forwardable((struct span){ text, n }) || !str_starts(text + n, " /"))
 		return NULL;
 	path = model_path_decode(a, text + n + 1);
 	if (!path)
@@ -145,7 +145,8 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	}
 	/* The text is a route if it has a shape, and otherwise an operationId. */
 	rule->operation_id = text;
-	rule->shape = rule_route_shape(r->a, text);
+	if (api_find_method(&m->contract, span_before(span_of(text), ' ')) != METHOD_OTHER)
+		rule->shape = rule_route_shape(r->a, text);
 	return true;
 }
 
@@ -281,9 +282,9 @@ bool rules_open_all(const struct model *m)
 
 /* ---- matching ---- */
 
-const char *rule_route_text(struct arena *a, enum method method, const char *template)
+const char *rule_route_text(struct arena *a, const struct model_operation *op, const char *template)
 {
-	return arena_printf(a, "%s %s", method_name(method), template);
+	return arena_printf(a, "%s %s", operation_method(op), template);
 }
 
 bool rule_opens(const struct model_rule *rule)
@@ -305,7 +306,7 @@ static void rule_add_operation(
 	if (first != op && matches_by_id && rule_opens(rule))
 		reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
 			"\"%.100s\" is the operationId of several operations; write \"%s %.200s\" to open only that one",
-			rule->operation_id, method_name(first->method), first->template);
+			rule->operation_id, operation_method(first), first->template);
 	vec_add(r->a, &rule->operations, op);
 	vec_add(r->a, &op->rules, rule);
 }
@@ -346,8 +347,8 @@ static struct rule_set rules_select(
 
 	if (m->rules.n == 0)
 		return set;
-	const char *route = rule_route_text(a, op->method, template);
-	const char *shape = rule_route_text(a, op->method, contract_template_shape(a, template));
+	const char *route = rule_route_text(a, op, template);
+	const char *shape = rule_route_text(a, op, contract_template_shape(a, template));
 
 	rule_set_add(m, index->for_all, &set);
 	rule_set_add(m, multimap_get(&index->by_route, span_of(route)), &set);
@@ -454,8 +455,7 @@ static struct json *match_resolve(struct arena *a, const struct vec *models, siz
 		struct vec routes = { 0 };
 
 		vec_foreach (const struct model_operation *, op, &rule->operations)
-			vec_add(a, &routes,
-				arena_dup(a, rule_route_text(a, op->method, op->template)));
+			vec_add(a, &routes, arena_dup(a, rule_route_text(a, op, op->template)));
 		if (rule->refused_call)
 			vec_add(a, &routes, arena_dup(a, rule->refused_call));
 		if (routes.n == 0 || !m->base_path)

@@ -24,7 +24,8 @@ const char *rule_prefix_parse(struct arena *a, const char *text);
 const char *rule_find_narrow_field(const struct model_rule *rule);
 
 /* Returns a route as a match names it, such as "GET /items/{id}". */
-const char *rule_route_text(struct arena *a, enum method method, const char *template);
+const char *rule_route_text(
+	struct arena *a, const struct model_operation *op, const char *template);
 
 /* Returns whether the rule may admit further callers. Both values of signIn may: one replaces the
  * gateway's credentials, and the other skips the service. */

@@ -26,7 +26,7 @@ static void requirement_check(struct model *m, const struct model_operation *op)
 		reader_refuse(&m->reader, "InvalidSecurity", p,
 			"is true for %s %.200s, whose %s cannot be checked with a sign-in; "
 			"in a later rule, keep them with signIn: false, or drop them with %s",
-			method_name(op->method), op->template, has_scopes ? "scopes" : "claims",
+			operation_method(op), op->template, has_scopes ? "scopes" : "claims",
 			has_scopes ? "scopes: []" : "claims: {}");
 	/* This is no error, because an invalid API would keep the service of a deleted policy. */
 	if (!api_uses_forward_auth(&m->contract))

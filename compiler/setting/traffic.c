@@ -260,5 +260,5 @@ void traffic_check_validated_size(struct model *m, const struct model_operation 
 		reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),
 			"is above 8Mi, the largest body that is validated, so %s %.200s refuses a larger one; "
 			"lower it, or give the operation validation: {requests: report}",
-			method_name(op->method), op->template);
+			operation_method(op), op->template);
 }

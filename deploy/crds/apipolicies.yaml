@@ -65,7 +65,7 @@ spec:
                     The only operations that an API may serve without credentials, written without the base path, such as GET
                     /status. An empty list allows none. By default, an API may open any operation.
                   maxItems: 256
-                  items: {type: string, pattern: '^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|QUERY) /'}
+                  items: {type: string, pattern: '^[A-Z_-]+ /'}
                 defaults:
                   type: object
                   description: >-

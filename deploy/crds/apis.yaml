@@ -339,7 +339,7 @@ spec:
                     required: [path]
                     properties:
                       path: {type: string, maxLength: 1024, description: "The path below the base path, such as /api/* for a prefix. It may have parameters, as in /users/{id}. A path without a final /* needs methods."}
-                      methods: {type: array, minItems: 1, items: {type: string}, description: "The methods that the route takes. Defaults to GET, POST, PUT, PATCH, DELETE and OPTIONS. GET always includes HEAD."}
+                      methods: {type: array, minItems: 1, items: {type: string}, description: "The methods that the route takes. Any but CONNECT and TRACE; GET includes HEAD. Defaults to GET, POST, PUT, PATCH, DELETE and OPTIONS, and an application's own unless its backend has a stricter route."}
                       undocumented: {type: boolean, description: "Let the route cover documented paths, and take the calls that the document omits. Those calls are not validated."}
                       open: {type: boolean, description: Allow calls without credentials.}
                       rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. All calls of the route count together.}

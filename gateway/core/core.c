@@ -167,6 +167,9 @@ static bool target_is_clear(struct decision *d)
 		route_merge_slashes(
 			d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
 	d->verdict->routed_path = d->target.sent;
+	if (method == METHOD_OTHER && d->route.api)
+		method = api_find_method(d->route.api, d->request->method_name);
+	d->method = method;
 	if (method == METHOD_OPTIONS)
 		method = preflight_route(d);
 	if (d->route.path && path_may_be_skipped(d->route.path) && !d->answers_preflight)
@@ -220,7 +223,7 @@ static bool source_is_allowed(struct decision *d)
 static bool operation_is_hidden(const struct decision *d)
 {
 	const struct contract_path *p = d->route.path;
-	unsigned int method = d->request->method;
+	unsigned int method = d->method;
 
 	if (!p || !p->hidden)
 		return false;
@@ -261,20 +264,21 @@ static bool path_exists(struct decision *d)
 	return false;
 }
 
-static struct span allowed(struct arena *a, unsigned int methods)
+static struct span allowed(struct arena *a, const struct contract_api *api, unsigned int methods)
 {
 	struct str s;
 
-	str_init(&s, a, 128);
-	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-		if ((methods | METHOD_OPTIONS) & m)
-			str_addf(&s, "%s%s", s.len ? ", " : "", method_name((enum method)m));
+	str_init(&s, a, 128 + api->other_methods.n * (CONTRACT_MAX_METHOD_BYTES + 2));
+	for (unsigned int m = METHOD_GET; m < api_methods_end(api); m <<= 1)
+		if ((methods | METHOD_OPTIONS) & m && m != METHOD_OTHER)
+			str_addf(&s, "%s%s", s.len ? ", " : "",
+				api_method_name(api, (enum method)m));
 	return (struct span){ s.ptr, s.len };
 }
 
 static bool method_exists(struct decision *d)
 {
-	const enum method method = d->request->method;
+	const enum method method = d->method;
 	const struct contract_operation *op =
 		d->answers_preflight ? NULL : path_operation(d->route.path, method);
 
@@ -292,8 +296,11 @@ static bool method_exists(struct decision *d)
 		preflight_answer(d, methods);
 	} else {
 		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
+		if (method >= METHOD_QUERY && d->route.path->is_route)
+			d->verdict->detail =
+				"to forward this method, list it in the methods of a route";
 	}
-	d->verdict->allow = allowed(d->a, methods);
+	d->verdict->allow = allowed(d->a, d->route.api, methods);
 	return false;
 }
 

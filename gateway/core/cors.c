@@ -154,11 +154,11 @@ const char *cors_find_further_credentials(
 	return cors_find_further_origin(c, other && other->credentials ? other : NULL);
 }
 
-bool cors_allows_call(const struct contract_cors *c, const struct cors *granted, enum method method)
+bool cors_allows_call(const struct contract_cors *c, const struct cors *granted, const char *method)
 {
 	return c && origin_is_allowed(c, granted->origin) &&
 	       (c->credentials || !granted->credentials) &&
-	       has(&c->methods, span_of(method_name(method)), false);
+	       has(&c->methods, span_of(method), false);
 }
 
 /* The only header of that name; empty when there is none, or more. */

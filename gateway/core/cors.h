@@ -29,7 +29,7 @@ const char *cors_find_further_credentials(
 /* Returns whether c, which may be NULL, allows the method for the origin and credentials of
  * `granted`. */
 bool cors_allows_call(
-	const struct contract_cors *c, const struct cors *granted, enum method method);
+	const struct contract_cors *c, const struct cors *granted, const char *method);
 
 /* Sets the CORS headers of any response to the request. c is NULL if CORS is left to the backend.
  */

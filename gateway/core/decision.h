@@ -13,6 +13,7 @@
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/auth/revoked.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/verdict.h"
 #include "lib/base/hash.h"
@@ -54,6 +55,7 @@ struct decision {
 	const struct core_request *request;
 	struct target target;
 	struct route route;
+	enum method method; /* the request's, with its bit in the route's API */
 	const struct contract_operation *announced;  /* by a CORS preflight; may be NULL */
 	const struct contract_requirement *required; /* that is being tried */
 	struct span credentials;
@@ -145,16 +147,13 @@ static inline bool decision_reaches(const struct decision *d, const struct contr
  * OPTIONS. */
 bool decision_has_method(struct decision *d, enum method method, const char *allow);
 
-/* Returns the path's operation for the method, or NULL. GET also serves HEAD. */
+/* Returns the operation that serves the method at the path, or NULL. */
 static inline const struct contract_operation *path_operation(
 	const struct contract_path *p, enum method method)
 {
-	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
-		method = METHOD_GET;
-	for (size_t i = 0; i < p->n_operations; i++)
-		if (p->operations[i].method == method)
-			return &p->operations[i];
-	return NULL;
+	const struct contract_operation *op = contract_path_operation(p, method);
+
+	return op && !op->needs_listing ? op : NULL;
 }
 
 /* ---- steps ---- */

@@ -104,6 +104,18 @@ static bool method_is_served_alike(const struct routed_call *call, enum method m
 		       (struct api_operation){ api, named }, (struct api_operation){ api, own });
 }
 
+/* Returns whether a call may name the method as its override. Other methods than the usual ones
+ * can be sent only directly. */
+static bool override_is_allowed(const struct routed_call *call, enum method method)
+{
+	/* MERGE counts as PATCH, but a route may also list it. */
+	const enum method merge = api_find_method(call->route->api, span_of("MERGE"));
+
+	return !method_is_other(method) && method_is_served_alike(call, method) &&
+	       (method != METHOD_PATCH || merge == METHOD_OTHER ||
+		       method_is_served_alike(call, merge));
+}
+
 bool method_override_is_safe(struct decision *d)
 {
 	struct overrides found = { 0 };
@@ -116,7 +128,7 @@ bool method_override_is_safe(struct decision *d)
 	const struct routed_call call = decision_call(d);
 
 	/* Backends disagree about which of several values counts. */
-	if (found.n > 1 || !method_is_served_alike(&call, override_parse(found.last)))
+	if (found.n > 1 || !override_is_allowed(&call, override_parse(found.last)))
 		return decision_refuse(d, REFUSAL_METHOD_OVERRIDE);
 	d->verdict->has_method_override = true;
 	return true;
@@ -131,7 +143,7 @@ static bool method_is_restricted(
 
 	route_fall_through(call->table, call->target, method, &route);
 	const struct contract_operation *op =
-		route.path ? path_operation(route.path, method) : NULL;
+		route.path ? contract_path_operation(route.path, method) : NULL;
 
 	if ((route.path && route.path->hidden & method) || call_has_rival_for_method(call, method))
 		return true;
@@ -149,13 +161,13 @@ unsigned int method_overrides_in_body(const struct routed_call *call)
 	struct route route;
 
 	route_find(call->table, call->target, &route);
-	for (unsigned int m = METHOD_GET; !needs_search && m < METHOD_OTHER; m <<= 1)
-		needs_search =
-			m != METHOD_POST && method_is_restricted(call, route, (enum method)m);
+	for (unsigned int m = METHOD_GET; !needs_search && m < api_methods_end(route.api); m <<= 1)
+		needs_search = m != METHOD_POST && m != METHOD_OTHER &&
+			       method_is_restricted(call, route, (enum method)m);
 	if (!needs_search)
 		return 0;
 	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-		if (m != METHOD_POST && method_is_served_alike(call, (enum method)m))
+		if (m != METHOD_POST && override_is_allowed(call, (enum method)m))
 			allowed |= m;
 	return allowed;
 }

@@ -19,7 +19,7 @@ enum method preflight_route(struct decision *d)
 
 	if (!d->route.path || decision_header(d, "access-control-request-method", &name) == 0)
 		return METHOD_OPTIONS;
-	const enum method method = method_parse(name.at, name.n);
+	const enum method method = api_find_method(d->route.api, name);
 
 	d->announced = call_route(d, method, &route);
 	d->answers_preflight = operation_cors(d->route.api, d->announced) != NULL;
@@ -29,21 +29,31 @@ enum method preflight_route(struct decision *d)
 	return method;
 }
 
+/* Returns whether the URL has an operation for the method, whose own preflight would fail. */
+static bool method_is_stricter(
+	const struct decision *d, const struct contract_cors *own, const char *method)
+{
+	struct route route;
+	const struct contract_operation *op =
+		call_route(d, api_find_method(d->route.api, span_of(method)), &route);
+	const struct contract_cors *other = operation_cors(route.api, op);
+
+	return op && other != own && !cors_allows_call(other, &d->verdict->cors, method);
+}
+
 /* Returns whether the URL has a writing operation whose own preflight would fail. A browser caches
  * a preflight's result for all methods of the URL, and would then skip that one. */
 static bool url_has_stricter_writer(const struct decision *d, const struct contract_cors *own)
 {
-	static const enum method writing[] = { METHOD_POST, METHOD_PUT, METHOD_DELETE,
-		METHOD_PATCH };
+	static const char *const writing[] = { "POST", "PUT", "DELETE", "PATCH" };
 
-	for (size_t i = 0; i < ARRAY_LEN(writing); i++) {
-		struct route route;
-		const struct contract_operation *op = call_route(d, writing[i], &route);
-		const struct contract_cors *other = operation_cors(route.api, op);
-
-		if (op && other != own && !cors_allows_call(other, &d->verdict->cors, writing[i]))
+	for (size_t i = 0; i < ARRAY_LEN(writing); i++)
+		if (method_is_stricter(d, own, writing[i]))
 			return true;
-	}
+	for (size_t i = 0; i < own->methods.n; i++)
+		if (method_is_other(api_find_method(d->route.api, span_of(own->methods.at[i]))) &&
+			method_is_stricter(d, own, own->methods.at[i]))
+			return true;
 	return false;
 }
 
@@ -54,6 +64,10 @@ void preflight_answer(struct decision *d, unsigned int methods)
 
 	if (!cors)
 		return;
+	/* The name of a method is all that cors.c has, so it knows only one bit for the others. */
+	methods &= METHOD_OTHER - 1;
+	if (d->announced && method_is_other(d->announced->method))
+		methods |= METHOD_OTHER;
 	cors_preflight(d->a, cors, methods, d->request, v);
 	if (d->core->contract->n_operation_traffic > 0 && v->cors.origin.n > 0 &&
 		url_has_stricter_writer(d, cors))

@@ -163,6 +163,12 @@ void compat_request_target_set(ngx_http_request_t *r, struct span target)
 	r->unparsed_uri = span_to_ngx(target);
 }
 
+/* nginx repeats each method but POST, PATCH and LOCK, and forwards only r->method_name. */
+void compat_request_mark_write(ngx_http_request_t *r)
+{
+	r->method = NGX_HTTP_PATCH;
+}
+
 void compat_request_line_set(ngx_http_request_t *r, enum method method, struct span target)
 {
 	static const ngx_uint_t methods[METHOD_OTHER] = { [METHOD_GET] = NGX_HTTP_GET,

@@ -92,6 +92,10 @@ void compat_request_lingering_skip(ngx_http_request_t *r);
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body);
 void compat_request_target_set(ngx_http_request_t *r, struct span target);
 
+/* Makes nginx treat the request as a write, which it never sends twice. The backend still gets the
+ * client's method. */
+void compat_request_mark_write(ngx_http_request_t *r);
+
 /* Replaces the method and target of a request whose body has been read, and drops the client's
  * conditions and ranges. */
 void compat_request_line_set(ngx_http_request_t *r, enum method method, struct span target);

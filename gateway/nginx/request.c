@@ -1,6 +1,7 @@
 #include "gateway/nginx/request.h"
 
 #include "gateway/core/auth/backend_jwt.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/port80.h"
@@ -252,6 +253,8 @@ static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ct
 		return request_fail(ctx, REFUSAL_UNAVAILABLE);
 	if (ctx->verdict.kind == VERDICT_TOOL_CALL)
 		return request_decide(r, m, ctx);
+	if (ctx->verdict.operation && method_is_other(ctx->verdict.operation->method))
+		compat_request_mark_write(r);
 	counters_complain(r, m);
 	if (login_is_refunded(&ctx->verdict))
 		budget_finish(ctx, BUDGET_LOGIN, 0);

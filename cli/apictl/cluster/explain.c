@@ -8,6 +8,7 @@
 #include "cli/apictl/cli/table.h"
 #include "cli/apictl/cluster/explain_csv.h"
 #include "cli/apictl/cluster/view.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/map.h"
@@ -36,9 +37,14 @@ static bool call_parse(
 		return cli_misused(cli, err, "expected NAME, or NAME METHOD PATH");
 	if (n < 2)
 		return true;
-	for (char *c = args->names.at[n - 2]; *c; c++)
+	char *method = arena_dup(cli->arena, args->names.at[n - 2]);
+
+	for (char *c = method; *c; c++)
 		*c = (char)toupper((unsigned char)*c);
-	ret->method = args->names.at[n - 2];
+	/* Any other word in lower case is probably the API's name. */
+	ret->method = name || method_parse(method, strlen(method)) != METHOD_OTHER
+			      ? method
+			      : args->names.at[n - 2];
 	target = args->names.at[n - 1];
 	ret->target = target;
 	if (url_parse(cli->arena, target, &url))

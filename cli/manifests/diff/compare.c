@@ -126,7 +126,7 @@ static const struct json *callers_sum(
 
 	/* span_of(text).at turns a missing text into "". */
 	json_foreach (called, json_get(usage, "operations")) {
-		if (!str_eq(json_get_str(called, "method"), method_name(op->method)) ||
+		if (!str_eq(json_get_str(called, "method"), operation_method(op)) ||
 			!str_eq(contract_template_shape(
 					a, span_of(json_get_str(called, "path")).at),
 				shape))
@@ -159,7 +159,7 @@ void compare_name_callers(struct arena *a, const struct broken_document *broken,
 	const char *period = period_text(a, usage);
 
 	vec_foreach (const struct model_operation *, op, &broken->operations) {
-		const char *call = arena_printf(a, "%s %s", method_name(op->method), op->template);
+		const char *call = arena_printf(a, "%s %s", operation_method(op), op->template);
 		const struct json *sums = callers_sum(a, op, usage);
 
 		json_foreach (sum, sums)

@@ -15,6 +15,7 @@ struct combination {
 	struct arena *a;
 	const struct toolkit_inputs *in;
 	const struct contract *contract;
+	const struct contract_api *api;
 	const struct contract_scheme *scheme;
 	const struct contract_operation *op;
 };
@@ -167,7 +168,8 @@ static void scopes_check(struct reader *r, const struct combination *c, const ch
 
 	if (!unmet)
 		return;
-	const char *route = arena_printf(c->a, "%s %.200s", method_name(c->op->method), path);
+	const char *route =
+		arena_printf(c->a, "%s %.200s", api_method_name(c->api, c->op->method), path);
 
 	reader_warn(r, "GuardCannotBeMet", (struct place){ .path = route },
 		"refuses every caller, because no user or consumer of Security \"%s\" has its scopes (\"%.100s\"%s); "
@@ -187,14 +189,14 @@ static void operation_check(struct reader *r, struct combination c, const char *
 		if (problem)
 			reader_warn(r, "GuardCannotBeMet",
 				(struct place){ .path = c.scheme->security }, "%s %.200s %s",
-				method_name(c.op->method), path, problem);
+				api_method_name(c.api, c.op->method), path, problem);
 	}
 }
 
 void unmet_guards_warn(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
 	const struct contract_api *api)
 {
-	struct combination combination = { .a = m->reader.a, .in = in, .contract = c };
+	struct combination combination = { .a = m->reader.a, .in = in, .contract = c, .api = api };
 
 	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 		for (size_t i = 0; i < p->n_operations; i++) {

@@ -8,6 +8,7 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/error_body.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -216,6 +217,9 @@ bool operation_finish(struct loader *l, void *object)
 {
 	struct contract_operation *op = object;
 
+	op->method |= op->other_method;
+	if (__builtin_popcount(op->method) != 1)
+		return field_bad(l, "method", "the name of an HTTP method");
 	if (operation_checks_credentials(op) && op->n_issuers + op->n_schemes == 0)
 		return field_bad(
 			l, "issuers", "at least one, or a scheme, since the operation is secured");
@@ -291,6 +295,27 @@ static void operations_inherit(struct contract_api *api)
 		}
 }
 
+/* Gives each path that forwards METHOD_OTHER an operation for it, with its own number. */
+static bool other_operations_add(struct loader *l, struct contract_api *api)
+{
+	for (struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++) {
+		if (!p->others_are_like)
+			continue;
+		const struct contract_operation *like =
+			contract_path_operation(p, (enum method)p->others_are_like);
+
+		if (!like)
+			return field_bad(l, "othersAreLike", "a method of the path");
+		p->other = arena_alloc(l->a, sizeof(*p->other));
+		*p->other = *like;
+		p->other->method = METHOD_OTHER;
+		p->other->id = arena_printf(l->a, "%s %s", method_name(METHOD_OTHER), p->template);
+		p->other->number = l->c->n_operations++;
+		p->methods |= METHOD_OTHER;
+	}
+	return true;
+}
+
 bool api_finish(struct loader *l, void *object)
 {
 	struct contract_api *api = object;
@@ -313,7 +338,7 @@ bool api_finish(struct loader *l, void *object)
 	}
 	return traffic_finish(l, &api->traffic) && tier_finish(l, &api->tier) &&
 	       tiers_finish(l, &api->rate_limits) && paths_differ(l, api) &&
-	       (!api->mcp || mcp_finish(l, api));
+	       other_operations_add(l, api) && (!api->mcp || mcp_finish(l, api));
 }
 
 /* ---- the whole ---- */

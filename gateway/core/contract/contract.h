@@ -42,7 +42,14 @@ enum {
 	CONTRACT_VERSION = 1
 };
 
+enum {
+	CONTRACT_MAX_OTHER_METHODS = 22, /* one for each free bit of enum method */
+	CONTRACT_MAX_METHOD_BYTES = 32,
+};
+
+/* Each method is one bit. An API gives the bits above METHOD_OTHER to its `other_methods`. */
 enum method {
+	METHOD_NONE = 0, /* CONNECT, TRACE, or a text that is no method */
 	METHOD_GET = 1 << 0,
 	METHOD_HEAD = 1 << 1,
 	METHOD_POST = 1 << 2,
@@ -51,10 +58,11 @@ enum method {
 	METHOD_PATCH = 1 << 5,
 	METHOD_OPTIONS = 1 << 6,
 	METHOD_QUERY = 1 << 7,
-	METHOD_OTHER = 1 << 8, /* anything else: never routed */
+	METHOD_OTHER = 1 << 8, /* any other method that has no bit in the API */
+	METHOD_ALL = INT32_MAX,
 };
 
-/* "GET" … ; "OTHER" for METHOD_OTHER. */
+/* "GET" … ; "OTHER" from METHOD_OTHER on. See also method.h. */
 const char *method_name(enum method m);
 enum method method_parse(
 	const char *name, size_t n); /* exact, upper case; METHOD_OTHER if unknown */
@@ -347,7 +355,8 @@ struct contract_traffic {
 
 struct contract_operation {
 	enum method method;
-	const char *id; /* operationId or "<METHOD> <path>" */
+	uint32_t other_method; /* repeats a method above METHOD_OTHER, which has no fixed name */
+	const char *id;	       /* operationId or "<METHOD> <path>" */
 	/* The name of its entry in spec.routes, or NULL if the operation is documented. */
 	const char *route;
 	/* The "host:port" of each backend. Empty unless the API has routes. */
@@ -356,6 +365,8 @@ struct contract_operation {
 	bool secured;
 	/* An accepted revision has lost one of its guards, so the gateway refuses all calls. */
 	bool is_refused;
+	/* Its route does not list this method, and may not forward it unlisted. Calls get 405. */
+	bool needs_listing;
 	/* This POST reaches a path at the backend whose other methods admit fewer callers. */
 	bool reaches_stricter_method;
 	bool identifies_callers; /* it is open, but checks the credentials that are sent */
@@ -471,6 +482,9 @@ struct contract_path {
 	bool is_route;
 	/* The methods for which a route takes its path only without a last slash. */
 	uint32_t bare_methods;
+	/* The method whose operation also describes METHOD_OTHER, or 0 if those calls get 405. */
+	uint32_t others_are_like;
+	struct contract_operation *other; /* the loader's copy of that operation, or NULL */
 	struct contract_fallback *fallbacks;
 	size_t n_fallbacks;
 	/* Those of all operations, including hidden ones. Empty if one of them has none. */
@@ -546,6 +560,7 @@ struct contract_api {
 	const char *auth_scheme;
 	const char *token_cookie; /* further places of a token; NULL: none */
 	const char *token_query;
+	struct contract_words other_methods; /* such as "PROPFIND"; see enum method */
 	/* The document's API keys that only the backend reads. They are passed on unchanged. */
 	struct key_location *backend_keys;
 	size_t n_backend_keys;

@@ -6,6 +6,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/format_rows.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mcp/tool.h"
@@ -55,6 +56,16 @@ enum method method_parse(const char *name, size_t n)
 	return (enum method)m;
 }
 
+static bool operation_has_usual_method(const void *object)
+{
+	return !method_is_other(((const struct contract_operation *)object)->method);
+}
+
+static bool text_is_method(const char *text)
+{
+	return method_is_forwardable(span_of(text));
+}
+
 static bool text_is_list_item(const char *text)
 {
 	return *text && span_is_printable(span_of(text)) && !strchr(text, ',');
@@ -101,7 +112,10 @@ static const struct form scripts_form = { scripts_rows, sizeof(OF), scripts_fini
 
 #define OF struct contract_operation
 static const struct row operation_rows[] = {
-	{ "method", ROW_WORD, ONE(method), REQUIRED, WORDS(methods, "the name of an HTTP method") },
+	{ "method", ROW_WORD, ONE(method), WORDS(methods, "the name of an HTTP method"),
+		.is_written = operation_has_usual_method },
+	{ "otherMethod", ROW_NUMBER, ONE(other_method), RANGE(METHOD_OTHER << 1, METHOD_ALL) },
+	{ "needsListing", ROW_FLAG, ONE(needs_listing) },
 	{ "id", ROW_TEXT, ONE(id), REQUIRED },
 	{ "route", ROW_TEXT, ONE(route) },
 	{ "backends", ROW_TEXT, ALL(backends, 2 * CONTRACT_MAX_TARGETS) },
@@ -163,7 +177,7 @@ const struct form operation_form = { operation_rows, sizeof(OF), operation_finis
 #define OF struct contract_fallback
 static const struct row fallback_rows[] = {
 	{ "path", ROW_NUMBER, ONE(path), REQUIRED, RANGE(0, UINT32_MAX) },
-	{ "methods", ROW_NUMBER, ONE(methods), REQUIRED, RANGE(1, METHOD_OTHER - 1) },
+	{ "methods", ROW_NUMBER, ONE(methods), REQUIRED, RANGE(1, METHOD_ALL) },
 	{ 0 } };
 static const struct form fallback_form = { fallback_rows, sizeof(OF), NULL };
 #undef OF
@@ -176,9 +190,10 @@ static const struct row path_rows[] = {
 	{ "matrix", ROW_NUMBER, ONE(matrix), RANGE(1, UINT32_MAX) },
 	{ "operations", ROW_OBJECT, LIST(operations, n_operations, CONTRACT_MAX_OPERATIONS),
 		REQUIRED, .form = &operation_form },
-	{ "hidden", ROW_NUMBER, ONE(hidden), RANGE(1, METHOD_OTHER - 1) },
+	{ "hidden", ROW_NUMBER, ONE(hidden), RANGE(1, METHOD_ALL) },
 	{ "route", ROW_FLAG, ONE(is_route) },
-	{ "bareMethods", ROW_NUMBER, ONE(bare_methods), RANGE(1, METHOD_OTHER - 1) },
+	{ "bareMethods", ROW_NUMBER, ONE(bare_methods), RANGE(1, METHOD_ALL) },
+	{ "othersAreLike", ROW_NUMBER, ONE(others_are_like), RANGE(1, METHOD_QUERY) },
 	{ "fallbacks", ROW_OBJECT, LIST(fallbacks, n_fallbacks, CONTRACT_MAX_ROUTES), .form = &fallback_form },
 	{ "backends", ROW_TEXT, ALL(backends, MAX_ENDPOINTS) },
 	{ 0 } };
@@ -231,6 +246,8 @@ static const struct row api_rows[] = {
 	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "tokenCookie", ROW_TEXT, ONE(token_cookie), .max = 128 },
 	{ "tokenQuery", ROW_TEXT, ONE(token_query), .max = 128 },
+	{ "otherMethods", ROW_TEXT, ALL(other_methods, CONTRACT_MAX_OTHER_METHODS),
+		VALID(text_is_method, "names of methods") },
 	{ "backendKeys", ROW_OBJECT, LIST(backend_keys, n_backend_keys, CONTRACT_MAX_OPERATIONS),
 		.form = &key_location_form },
 	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },

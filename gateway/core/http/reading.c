@@ -6,6 +6,7 @@
  * the two operations. A hidden method is one that the backend has but the API does not expose. */
 #include "gateway/core/http/reading.h"
 
+#include "gateway/core/contract/method.h"
 #include "gateway/core/contract/stricter.h"
 #include "gateway/core/http/segment.h"
 #include "gateway/core/http/slashes.h"
@@ -40,14 +41,8 @@ static bool rival_record(const struct reading *r, const struct route *rival)
 
 static struct api_operation operation_find(const struct route *route, enum method method)
 {
-	const struct contract_path *p = route->path;
-
-	if (p && method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
-		method = METHOD_GET;
-	for (size_t i = 0; p && i < p->n_operations; i++)
-		if (p->operations[i].method == method)
-			return (struct api_operation){ route->api, &p->operations[i] };
-	return (struct api_operation){ route->api, NULL };
+	return (struct api_operation){ route->api,
+		route->path ? contract_path_operation(route->path, method) : NULL };
 }
 
 enum compared_rules {

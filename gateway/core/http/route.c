@@ -1,5 +1,6 @@
 #include "gateway/core/http/route.h"
 
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/route_trie.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/str.h"
@@ -270,11 +271,14 @@ unsigned int route_methods(const struct route_table *table, const struct target 
 	struct route first;
 
 	route_find(table, t, &first);
-	for (unsigned int m = METHOD_GET; first.path && m < METHOD_OTHER; m <<= 1) {
+	for (unsigned int m = METHOD_GET; first.path && m < api_methods_end(first.api); m <<= 1) {
 		struct route route = first;
 
 		route_fall_through(table, t, (enum method)m, &route);
-		methods |= route.path ? route.path->methods & m : 0;
+		const struct contract_operation *op =
+			route.path ? contract_path_operation(route.path, (enum method)m) : NULL;
+
+		methods |= op && !op->needs_listing ? op->method & m : 0;
 	}
 	return methods & METHOD_GET ? methods | METHOD_HEAD : methods;
 }

@@ -1,6 +1,7 @@
 #include "gateway/core/limit/levels.h"
 
 #include "gateway/core/auth/external/authorization.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/core/limit/per.h"
 #include "gateway/core/limit/period.h"
@@ -237,7 +238,7 @@ static void add_api(const struct limit *limit, struct levels *l)
 static void add_operation(const struct limit *limit, const struct verdict *v, struct levels *l)
 {
 	struct span texts[3 + PER_TEXTS] = { l->document, path_text(l, v->path->template),
-		span_of(method_name(v->operation->method)) };
+		span_of(api_method_name(v->api, v->operation->method)) };
 
 	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 3);
 }

@@ -3,6 +3,7 @@
 #include <openssl/rand.h>
 #include <stdlib.h>
 
+#include "gateway/core/contract/method.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/core/limit/former.h"

@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/method.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/hook/hook.h"
@@ -162,17 +163,38 @@ static void operation_reports_add(struct out *o, const struct contract_api *api,
 				operation, "phase", i ? "response" : "request", NULL);
 }
 
+/* Returns any of the path's operations for other methods, which share one series, or NULL. */
+static const struct contract_operation *other_operation_find(const struct contract_path *p)
+{
+	for (size_t i = 0; i < p->n_operations; i++)
+		if (method_is_other(p->operations[i].method))
+			return &p->operations[i];
+	return p->other;
+}
+
 static void operations_add(struct out *o, const struct apim *m,
 	void (*add)(struct out *o, const struct contract_api *api, const char *operation,
 		const union series *series))
 {
+	AUTO(arena_auto) struct arena *tmp = arena_new();
 	const struct contract *c = m->contract;
+	union series *const *series = series_of(m)->operations;
 
 	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
-		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
+		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths;
+			p++) {
+			const struct contract_operation *other = other_operation_find(p);
+
 			for (size_t i = 0; i < p->n_operations; i++)
-				add(o, api, p->operations[i].id,
-					series_of(m)->operations[p->operations[i].number]);
+				if (!method_is_other(p->operations[i].method))
+					add(o, api, p->operations[i].id,
+						series[p->operations[i].number]);
+			if (other)
+				add(o, api,
+					arena_printf(tmp, "%s %s", method_name(METHOD_OTHER),
+						p->template),
+					series[other->number]);
+		}
 }
 
 static void requests_add(struct out *o, const struct apim *m)

@@ -170,6 +170,19 @@ static union series *operation_ensure(struct holder *h, const char *name)
 	return series;
 }
 
+/* All other methods of a path have one name, and so share a series. */
+static void path_index(struct holder *h, struct arena *tmp, const char *api,
+	const struct contract_path *p, struct series_index *index)
+{
+	for (size_t i = 0; i < p->n_operations + (p->other != NULL); i++) {
+		const struct contract_operation *op =
+			i < p->n_operations ? &p->operations[i] : p->other;
+
+		index->operations[op->number] = operation_ensure(h,
+			arena_printf(tmp, "%s\n%s %s", api, method_name(op->method), p->template));
+	}
+}
+
 static void api_index(
 	struct holder *h, const struct contract *c, size_t number, struct series_index *index)
 {
@@ -184,10 +197,7 @@ static void api_index(
 	name = arena_printf(tmp, "%zu\n%s\n%s", n_same_name, api->title, api->version);
 	index->apis[number] = series_ensure(h, name);
 	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
-		for (size_t i = 0; i < p->n_operations; i++)
-			index->operations[p->operations[i].number] = operation_ensure(
-				h, arena_printf(tmp, "%s\n%s %s", name,
-					   method_name(p->operations[i].method), p->template));
+		path_index(h, tmp, name, p, index);
 }
 
 bool series_load(struct apim *m, struct err *err UNUSED)

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <sys/un.h>
 
+#include "gateway/core/contract/method.h"
 #include "gateway/core/mcp/exchange.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/nginx/telemetry/flush.h"
@@ -183,7 +184,7 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		u.consumer = *v->key_holder;
 	u.version = span_of(v->api->version);
 	u.operation = span_of(v->operation ? v->operation->id : NULL);
-	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);
+	u.method = span_of(v->operation ? api_method_name(v->api, v->operation->method) : NULL);
 	u.path = span_of(v->operation ? v->path->template : NULL);
 	u.tool = span_of(ctx->mcp && ctx->mcp->tool ? ctx->mcp->tool->name : NULL);
 	if (status >= NGX_HTTP_BAD_REQUEST)

@@ -6,6 +6,7 @@ import { headersField, labelled } from './inputs.js';
 import { bodySet } from './message.js';
 
 const USUAL_METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']; // those of a route that lists none
+const CONSOLE_METHODS = [...USUAL_METHODS, 'QUERY']; // the portal sends no others
 
 const basePathOf = (api) => api.context.replace(/\/$/, '');
 
@@ -115,12 +116,13 @@ export function routesView(context) {
 	const hasLimits = api.operations.some((operation) => operation.route && operation.limit);
 	const rows = [...groups].map(([key, group]) => {
 		const [path, access, limit] = cellsOf(group[0]);
+		const sendable = group.filter(({ method }) => CONSOLE_METHODS.includes(method));
 		return [
 			pathName(path),
 			methodsText(group.map((operation) => operation.method)),
 			access,
 			...(hasLimits ? [limit] : []),
-			api.hasGateway && tryButton(context, key, group),
+			api.hasGateway && sendable.length > 0 && tryButton(context, key, sendable),
 		];
 	});
 	const columns = ['Path', 'Methods', 'Credentials', ...(hasLimits ? ['Limit'] : []), 'Action'];

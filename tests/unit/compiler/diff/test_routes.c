@@ -6,6 +6,7 @@
 #include "tests/support/unit.h"
 
 #define SITE "{path: /s/*, open: true}"
+#define DAV(settings) "{path: /s/*, backends: [url: 'http://dav'], " settings "}"
 #define GUARDED SITE ", {path: /s/api/*}"
 
 static struct toolkit_inputs version_of(struct arena *a, const char *paths, const char *routes)
@@ -57,6 +58,21 @@ static void an_added_route_is_compared_with_the_one_that_had_its_calls(void **st
 
 	changes_check(changes, ARRAY_LEN(changes));
 }
+
+static void other_methods_are_compared_by_their_names(void **state UNUSED)
+{
+	static const char *const changes[][3] = {
+		{ "{path: /s/*, methods: [MOVE], open: true}, {path: /s/*, methods: [COPY]}", "{path: /s/*, methods: [COPY]}, {path: /s/*, methods: [MOVE], open: true}", "" },
+		{ "{path: /s/*, methods: [MOVE, COPY]}", "{path: /s/*, methods: [COPY, LOCK]}", "the route MOVE,COPY /s/* was removed" },
+		{ DAV("open: true"), DAV("open: true") ", " DAV("methods: [MOVE], open: true"), "" },
+		{ DAV("open: true") ", " DAV("methods: [MOVE]"), DAV("open: true"), "the route MOVE /s/* was removed, so its calls go to the route /s/*, which lacks the credentials" },
+		/* Beside a guard, the method gets 405 unless it is listed. */
+		{ GUARDED, GUARDED ", {path: /s/*, methods: [MOVE], open: true}", "" },
+		{ GUARDED ", {path: /s/*, methods: [MOVE], open: true}", GUARDED, "the route MOVE /s/* was removed" },
+	};
+
+	changes_check(changes, ARRAY_LEN(changes));
+}
 /* clang-format on */
 
 static void a_new_guard_is_a_breaking_change(void **state UNUSED)
@@ -86,6 +102,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_calls_of_a_removed_route_are_followed),
 		cmocka_unit_test(an_added_route_is_compared_with_the_one_that_had_its_calls),
+		cmocka_unit_test(other_methods_are_compared_by_their_names),
 		cmocka_unit_test(a_new_guard_is_a_breaking_change),
 		cmocka_unit_test(a_removed_operation_may_leave_its_calls_to_a_weaker_route),
 	};
