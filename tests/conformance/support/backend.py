@@ -62,6 +62,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return self.reply(200, json.dumps(seen).encode(), "application/json")
 
     do_GET = do_HEAD = do_PUT = do_POST = do_PATCH = do_DELETE = do_OPTIONS = do_QUERY = answer
+    do_PROPFIND = do_MOVE = do_PUSH = do_MERGE = answer
 
     def reply(self, status, body, kind, headers=()):
         self.send_response(status)

@@ -110,7 +110,7 @@ class Run:
             self.seen["other readings"] += path != split(target)
 
     def call_check(self, chance, model, has_alias):
-        method = chance.choice([*METHODS, *METHODS, "HEAD"])
+        method = chance.choice([*METHODS, *METHODS, "HEAD", "PUSH"])
         path = tuple(chance.choices("ab", k=chance.choice([0, 1, 1, 2, 2, 2, 3, 3, 4])))
         if chance.random() < 0.6:
             path = tuple(chance.choice("ab") if s == "{p}" else s for s in split(chance.choice(self.operations)[1]))

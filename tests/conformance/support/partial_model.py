@@ -4,6 +4,7 @@
   guards are no weaker, and HEAD stays with GET.
 - An operation that lacks one of the route's guards is refused, as a narrower route is.
 - Below an operation that ends in a parameter, a weaker route takes no deeper paths.
+- No route forwards other methods unlisted, because an overlay has removed an operation of the backend.
 - Hidden operations and those that an overlay removes stay closed, and no spelling avoids an operation's validation.
 
 Paths and guards are those of route_model.py. All routes and operations have the same backend.
@@ -12,7 +13,7 @@ Paths and guards are those of route_model.py. All routes and operations have the
 import itertools
 from dataclasses import dataclass
 
-from support.route_model import ALL_METHODS, FIELDS, OFFICE, extent, matches, rank, split, states
+from support.route_model import ALL_METHODS, FIELDS, OFFICE, OTHER_METHODS, extent, matches, rank, split, states
 
 STATUSES = (("hidden", 404), ("office", 403), ("staff", 401), ("admins", 401), ("scope", 403), ("claim", 403))
 
@@ -139,6 +140,8 @@ class Model:
         own = self.find(method, path)
         if isinstance(own, int):
             return own
+        if method in OTHER_METHODS:
+            return 405
         if self.is_too_deep(own, path):
             return 400
         refusals = (status for guard, status in STATUSES if guard in own.guards - caller)

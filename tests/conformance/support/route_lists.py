@@ -22,7 +22,7 @@ import yaml
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import ANYWHERE, BANNED, GONE, LOCAL, OFFICE, VALUES, Model, extent, is_below, split
+from support.route_model import ANYWHERE, BANNED, GONE, LOCAL, OFFICE, OTHER_METHODS, VALUES, Model, extent, is_below, split
 from support.route_spellings import RESTS, decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE, running
@@ -86,7 +86,7 @@ FAULTS = {
 }
 # What a call may get instead of its usual status, if an accepted revision has a fault.
 IN_DOUBT = {400, 403, 405}
-CALLS_PER_LIST = 150
+CALLS_PER_LIST = 200
 LISTS_PER_DOCUMENT = 8
 
 
@@ -214,6 +214,14 @@ def spec_make(chance, ports, document=()):
     return spec | ({"encodedSlashes": True, "encodedSemicolons": True, "rateLimits": []} if document else {})
 
 
+def other_methods_list(chance, spec):
+    """Adds MOVE to some lists of methods, or makes it their only method. Rules keep the methods that they name."""
+    for route in spec["routes"]:
+        is_named = any(rule["match"].endswith(" " + route["path"]) for rule in spec["operations"])
+        if "methods" in route and chance.random() < 0.4:
+            route["methods"] = ["MOVE", *(route["methods"] if is_named or chance.random() < 0.6 else ())]
+
+
 def openapi_make(world, document, folder):
     """Returns the OpenAPI document, after a real overlay has removed the hidden paths."""
     paths = {own["path"]: {method.lower(): {} for method in own["methods"]} for own in document}
@@ -251,6 +259,7 @@ def echo_check(model, method, target, caller, echo):
             and (not needs_wildcard(target) or route.path[-1:] == ("*",) and all(path[: len(route.path) - 1]))
         )
     assert not isinstance(own, int) and own.explains(method, path, *received, caller), echo["target"]
+    assert not model.needs_listing(own, method), "its backend has a stricter route"
     passed = model.guards_covering(own, method, path) - caller
     assert not passed, f"nobody has lifted {passed}"
     if any("headers" in rule for rule in model.rules):
@@ -288,7 +297,8 @@ class Run:
         return response.status, response.read()
 
     def call_check(self, chance, model, has_fault):
-        method, path = chance.choice(METHODS), tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
+        method = chance.choice([*METHODS, *METHODS, *OTHER_METHODS])
+        path = tuple(chance.choices("abz", [3, 3, 1], k=chance.randint(0, 4)))
         caller = chance.choice([*[frozenset(), frozenset({"staff"})] * 8, *self.callers])
         caller |= chance.choices(list(SOURCES), [3, 3, 1, 1])[0]
         is_plain = chance.random() < 0.5
@@ -303,6 +313,7 @@ class Run:
             raise AssertionError(f"{method} {target} as {sorted(caller)} got {status}: {e}") from e
         self.seen[status] += 1
         self.seen["passed beside a fault"] += has_fault and status == 200
+        self.seen[method] += status == 200
         self.seen["odd spellings"] += status == 200 and needs_wildcard(target)
         if is_plain and status == 200 and not has_fault:
             self.rest_check(chance, model, method, path, caller)
@@ -324,6 +335,7 @@ class Run:
     def list_check(self, seed):
         chance = random.Random(seed)
         spec = spec_make(chance, self.ports, self.document)
+        other_methods_list(chance, spec)
         model = Model(spec, self.document)
         errors, faults = self.pod.edit_errors(api=spec), set(model.faults())
         refusal = self.pod.refusal(self.pod.offer(api=spec))
@@ -357,6 +369,7 @@ def route_lists_run(world, n):
         "fell through",
         "odd spellings",
         "odd rests",
+        *OTHER_METHODS,
         "passed beside a fault",
         200,
         400,

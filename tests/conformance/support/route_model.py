@@ -8,7 +8,8 @@ A document is a list of routes without settings, each with one path. An overlay 
 import functools
 import itertools
 
-ALL_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS")
+OTHER_METHODS = ("MOVE", "PUSH")  # Some routes list MOVE, and none lists PUSH.
+ALL_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", *OTHER_METHODS)
 PATHS = [path for n in range(5) for path in itertools.product("abz", repeat=n)]
 FIELDS = {
     "staff": "security",
@@ -406,11 +407,33 @@ class Model:
         first = [route for route in matching if route.path == matching[0].path]
         return 404 if all("hidden" in route.guards(own) for route in first for own in route.methods) else 405
 
+    def needs_listing(self, own, method):
+        """Returns whether the route must not forward another method, which could pass a guard at its backend."""
+        return (
+            method in OTHER_METHODS
+            and "methods" not in own.fields
+            and own.forwards(method)
+            and any(
+                route.guards(other) - own.guards(method)
+                for route in self.routes
+                for other in route.methods
+                if route.port == own.port
+            )
+        )
+
     def statuses(self, method, path, caller):
         """Returns the statuses that a call without any odd spelling may get."""
         own = self.route_find(method, path)
         if isinstance(own, int):
             return {own}
+        if self.needs_listing(own, method):
+            return {405}
+        # A route that is hidden or responds also has a path at the backends of wider routes.
+        is_closed = any(not route.forwards(other) for route in self.routes for other in route.methods)
+        may_need_listing = method in OTHER_METHODS and "methods" not in own.fields and is_closed
+        return self.route_statuses(own, method, path, caller) | ({405} if may_need_listing else set())
+
+    def route_statuses(self, own, method, path, caller):
         lacking = own.guards(method) - caller
         steps = (
             ("hidden", 404),
