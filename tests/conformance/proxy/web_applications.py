@@ -32,6 +32,14 @@ PLACES = [("{name} at the root", ""), ("{name} below a prefix", PREFIX)]
 CALLER, FORGED = "127.0.0.2", "192.0.2.66"
 UPLOAD = b"x" * 3_000_000
 START_SECONDS = 5 * PATIENCE
+EVENT = (
+    "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:test\r\nBEGIN:VEVENT\r\nUID:tea\r\nDTSTAMP:20300101T000000Z\r\n"
+    "DTSTART:20300101T170000Z\r\nSUMMARY:Tea\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
+)
+CALENDAR_QUERY = (
+    '<calendar-query xmlns="urn:ietf:params:xml:ns:caldav"><prop xmlns="DAV:">'
+    '<calendar-data xmlns="urn:ietf:params:xml:ns:caldav"/></prop></calendar-query>'
+)
 
 
 def table_row(name, prefix):
@@ -313,6 +321,38 @@ def web_applications_jupyter_signs_in_saves_a_file_and_runs_code(world, _, prefi
                 "content": {"code": "print('result', 6 * 7)", "silent": False},
             }
             browser.converse(f"/api/kernels/{kernel}/channels", json.dumps(request), "result 42")
+
+
+@pytest.mark.story(variants=PLACES)
+def web_applications_radicale_keeps_a_calendar(world, _, prefix):
+    def follow_table(spec):
+        if "Remove `backendPath`" in table_row("Radicale", prefix):
+            del spec["routes"][-1]["backendPath"]
+
+    def send(method, path, *headers, body=""):
+        options = [f"-H{header}" for header in headers]
+        return browser.open(path, "-u", "alice:wonderland", "-X", method, "--data-binary", body, *options)
+
+    port = free_port()
+    command = [
+        "radicale",
+        "--config=",
+        f"--server-hosts=127.0.0.1:{port}",
+        "--auth-type=none",
+        "--storage-filesystem-folder=collections",
+        *options_of("Radicale", prefix),
+    ]
+    with application(world, port, *command), browsers(world, prefix, port, follow_table) as each:
+        for browser in each:
+            calendar = f"/alice/{uuid.uuid4()}/"
+            assert send("MKCALENDAR", calendar).status == 201
+            assert send("PUT", calendar + "a.ics", "Content-Type: text/calendar", body=EVENT).status == 201
+            assert send("MOVE", calendar + "a.ics", f"Destination: {browser.root}{calendar}b.ics").status == 201
+            listing = send("PROPFIND", calendar, "Depth: 1")
+            assert listing.status == 207, listing
+            assert listing.find(r"<href>([^<]*\.ics)</href>") == f"{prefix}{calendar}b.ics"
+            report = send("REPORT", calendar, "Depth: 1", "Content-Type: text/xml", body=CALENDAR_QUERY)
+            assert report.status == 207 and "SUMMARY:Tea" in report.text, report
 
 
 @pytest.mark.story
