@@ -6,7 +6,7 @@
 #include "gateway/core/limit/cost.h"
 #include "gateway/nginx/apim.h"
 
-/* Why the last attempt at a backend has failed; see proxy/failure.h. */
+/* Why the last attempt at a backend has failed; see telemetry/failure.h. */
 struct backend_failure {
 	const char *detail;	 /* for the log */
 	const char *description; /* for the caller; NULL if the refusal's own is right */

@@ -20,13 +20,13 @@
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/proxy/cache.h"
-#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/response_buffer.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response_body.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/failure.h"
 #include "lib/base/str.h"
 
 enum {

@@ -8,8 +8,8 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/failure.h"
 
 /* An operation's response, buffered until it is converted to an MCP tool result. */
 struct result {

@@ -6,9 +6,9 @@
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/compat.h"
-#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/failure.h"
 
 enum buffer_state {
 	BUFFER_PASSES,

@@ -18,11 +18,11 @@
 #include "gateway/nginx/proxy/backend_login.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
-#include "gateway/nginx/proxy/failure.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/outcome.h"
 #include "gateway/nginx/proxy/session.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/failure.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "lib/base/str.h"
@@ -172,9 +172,11 @@ static enum refusal_id peer_admit(struct peer *p)
 		return REFUSAL_CIRCUIT_OPEN;
 	if (target_pick(p))
 		return REFUSAL_NONE;
+	const struct backend *b =
+		&upstreams_of(p->apim)->backends[p->contract->targets[target_first(p)]];
+
 	metrics_upstream_error(p->apim, UPSTREAM_NAME);
-	failure_record_lookup(
-		p->ctx, &upstreams_of(p->apim)->backends[p->contract->targets[target_first(p)]]);
+	failure_record_lookup(p->ctx, b->lookup.host, b->lookup_state);
 	p->ctx->verdict.detail = p->ctx->failure.detail;
 	return REFUSAL_BACKEND_NOT_RESOLVED;
 }
@@ -304,7 +306,7 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 		return NGX_BUSY;
 	/* The backend's Service may have vanished since the target was chosen. */
 	if (p->backend->addresses.n == 0) {
-		failure_record_lookup(p->ctx, p->backend);
+		failure_record_lookup(p->ctx, p->backend->lookup.host, p->backend->lookup_state);
 		return NGX_BUSY;
 	}
 	p->ctx->failure = (struct backend_failure){ 0 };

@@ -24,7 +24,7 @@ static u_char *request_describe(u_char *at, size_t n, ngx_http_request_t *r, ngx
 	return at;
 }
 
-/* Keeps a message about an attempt at a backend, from which proxy/failure.c takes the cause. */
+/* Keeps a message about an attempt at a backend, from which telemetry/failure.c takes the cause. */
 static void message_keep(const ngx_http_request_t *r, struct span message)
 {
 	struct ctx *ctx = r && r->upstream && r->upstream->peer.sockaddr ? ctx_get(r) : NULL;

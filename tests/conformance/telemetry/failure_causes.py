@@ -92,7 +92,11 @@ def cases_of(world, faulty, impatient, plain, full):
             f"the TLS handshake with {tls} failed: hostname mismatch",
         ),
         "no-tls": (f"https://{plain}", CONNECTING, f"the TLS handshake with {plain} failed: wrong version number"),
-        "slow-accept": (f"http://{full}", TOO_SLOW, f"connect timeout: {full} did not accept the connection within 2 s"),
+        "slow-accept": (
+            f"http://{full}",
+            TOO_SLOW,
+            f"connect timeout: {full} did not accept the connection within 2 s",
+        ),
         "slow-tls": (
             f"https://{faulty}",
             TOO_SLOW,
@@ -112,7 +116,9 @@ def cases_of(world, faulty, impatient, plain, full):
 
 def description_of(gateway, protocol, path, *options):
     url = f"https://127.0.0.1:{gateway.https}{path}"
-    body = subprocess.run(["curl", "-sk", "-m", str(PATIENCE), protocol, *options, url], capture_output=True, check=False)
+    body = subprocess.run(
+        ["curl", "-sk", "-m", str(PATIENCE), protocol, *options, url], capture_output=True, check=False
+    )
     error = json.loads(body.stdout)
     return error["fault"]["description"] if "fault" in error else error["detail"]
 
@@ -161,7 +167,9 @@ def the_last_attempt_gives_the_cause_and_a_success_has_none(world, _, protocol):
         refused, bad, good = f"127.0.0.1:{world.refused}", faulty.address, f"127.0.0.1:{world.backend.port}"
         orders = {"closed": (refused, bad), "busy": (refused, bad), "reset": (bad, refused), "works": (refused, good)}
         paths = {
-            f"/{name}": {"get": {"x-wso2-production-endpoints": {"type": "failover", "urls": [f"http://{a}" for a in order]}}}
+            f"/{name}": {
+                "get": {"x-wso2-production-endpoints": {"type": "failover", "urls": [f"http://{a}" for a in order]}}
+            }
             for name, order in orders.items()
         }
         text = document("A", "/a", f"{OPEN}paths: {json.dumps(paths)}")

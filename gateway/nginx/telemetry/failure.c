@@ -1,6 +1,6 @@
 /* nginx tells a load balancer only that an attempt has failed. The state of the connection shows at
  * which stage, and nginx's own message adds the error of the system or of OpenSSL. */
-#include "gateway/nginx/proxy/failure.h"
+#include "gateway/nginx/telemetry/failure.h"
 
 #include <netinet/tcp.h>
 
@@ -116,9 +116,8 @@ void failure_record_not_http(struct ctx *ctx)
 	invalid_response_record(ctx, span_of("sent no HTTP/1 status line"));
 }
 
-void failure_record_lookup(struct ctx *ctx, const struct backend *b)
+void failure_record_lookup(struct ctx *ctx, const char *host, ngx_int_t state)
 {
-	failure_set(ctx, NULL,
-		arena_printf(ctx->arena, "the DNS lookup of %s failed", b->lookup.host),
-		span_of(ngx_resolver_strerror(b->lookup_state)));
+	failure_set(ctx, NULL, arena_printf(ctx->arena, "the DNS lookup of %s failed", host),
+		span_of(ngx_resolver_strerror(state)));
 }
