@@ -49,15 +49,29 @@ static bool line_add(void *reader, const char *text, size_t n, struct err *err)
 	return p->add(p->arg, a, &line, err);
 }
 
-/* Begins the reads that are not in progress. */
+/* Returns the log of the present or next read. */
+static struct kube_log *reader_log(const struct pod_reader *r)
+{
+	return r->start ? r->start : r->log;
+}
+
+static bool reader_is_reading(const struct pod_reader *r)
+{
+	return kube_log_is_reading(reader_log(r));
+}
+
+/* Begins the next read, unless one is in progress. The short read of the log's start comes first,
+ * so that the connections to the API server are ready before the lines keep apictl busy. */
 static void reader_begin(const struct pods *p, const struct pod_reader *r)
 {
 	const enum kube_log_part current = p->follows ? KUBE_LOG_FOLLOW : KUBE_LOG_CURRENT;
 
-	if (!kube_log_is_reading(r->log))
-		kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
-	if (r->start && !kube_log_is_reading(r->start))
+	if (reader_is_reading(r))
+		return;
+	if (r->start)
 		kube_log_read(r->start, KUBE_LOG_START, 0);
+	else
+		kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
 }
 
 static struct pod_reader *reader_find(const struct pods *p, struct ref pod)
@@ -91,16 +105,13 @@ static struct pod_reader *reader_add(struct pods *p, const struct object *pod, b
 	return r;
 }
 
-/* Takes the result of r->start, if it has arrived. A gateway that has had no call has an empty log,
+/* Takes the result of r->start. A gateway that has had no call has an empty log,
  * which begins with its container. */
 static void reader_take_start(struct pods *p, struct pod_reader *r)
 {
+	const char *stamp = kube_log_last_time(r->start);
+	const char *first = stamp ? stamp : r->started_at;
 	int64_t time_s;
-
-	if (!r->start || kube_log_is_reading(r->start) || kube_log_error(r->start))
-		return;
-	const char *first =
-		kube_log_last_time(r->start) ? kube_log_last_time(r->start) : r->started_at;
 
 	r->start = NULL;
 	if (first && since_time_parse(p->cli->arena, first, &time_s) &&
@@ -190,7 +201,7 @@ bool pods_refresh(struct pods *p, struct err *err)
 		if (r->is_listed)
 			p->list.at[kept++] = r;
 		else
-			kube_log_stop(r->log);
+			kube_log_stop(reader_log(r));
 		r->is_listed = false;
 	}
 	p->list.n = kept;
@@ -203,13 +214,14 @@ bool pods_turn(struct pods *p, int timeout_ms)
 
 	kube_logs_turn(p->logs, timeout_ms);
 	vec_foreach (struct pod_reader *, r, &p->list) {
-		reader_take_start(p, r);
-		if (r->reads_previous && !kube_log_is_reading(r->log)) {
+		if (r->start && !reader_is_reading(r) && !kube_log_error(r->start)) {
+			reader_take_start(p, r);
+			reader_begin(p, r);
+		} else if (!r->start && r->reads_previous && !reader_is_reading(r)) {
 			r->reads_previous = false;
 			reader_begin(p, r);
 		}
-		is_any_reading |=
-			kube_log_is_reading(r->log) || (r->start && kube_log_is_reading(r->start));
+		is_any_reading |= reader_is_reading(r);
 	}
 	return is_any_reading;
 }
@@ -219,10 +231,8 @@ size_t pods_failed(const struct pods *p, struct err *err)
 	size_t n = 0;
 
 	vec_foreach (const struct pod_reader *, r, &p->list) {
-		const struct err *cause = kube_log_error(r->log);
+		const struct err *cause = kube_log_error(reader_log(r));
 
-		if (!cause && r->start)
-			cause = kube_log_error(r->start);
 		if (cause && n++ == 0) {
 			*err = *cause;
 			(void)err_wrap(err, "the log of pod \"%s\" cannot be read", r->source.pod);
