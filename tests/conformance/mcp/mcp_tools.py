@@ -12,7 +12,7 @@ from support.calls import call
 from support.compiled import curl
 from support.mcp_tools import ISSUER, MCP, RULES, SHOP, SPECIAL, failure, message, names, post, rpc, serve, token, use
 from support.traffic import CACHED, daily
-from support.world import PATIENCE, api_key, running
+from support.world import PATIENCE, api_key, running, wait
 
 
 def shop(world, **fields):
@@ -261,6 +261,7 @@ def mcp_calls_pass_limits_authorization_hooks_and_the_cache_once(world, _):
         assert "status 429. Wait" in failure(gateway, "limited") and call(gateway, "/a/limited").status == 429
         assert use(gateway, "get", {"what": "chunked"})["content"][0]["text"] == "hooked world"
         assert "101503" in failure(gateway, "get", {"what": "ends"})
+        wait("its cause", lambda: any("closed the connection" in line.get("detail", "") for line in gateway.log()))
         kept = {"body": "[{n}]", "h": "Cache-Control:max-age=60"}
         assert use(gateway, "numbers", kept) == use(gateway, "numbers", kept)
         assert "status 413" in failure(gateway, "hooked", {"body": "x" * 2000})

@@ -185,3 +185,14 @@ def the_last_attempt_gives_the_cause_and_a_success_has_none(world, _, protocol):
         (line,) = gateway.logged("/a/works")
         assert line["upstream_tries"] == 2 and "detail" not in line, line
     return gateway
+
+
+@pytest.mark.story
+def a_failed_grpc_call_has_its_cause_too(world, _):
+    text = document("A", "/a", OPEN + "paths: {/Get: {post: {}}}", f"http://127.0.0.1:{world.refused}")
+    gateway = world.gateway(compile_documents(world, {"a.yaml": text})).start()
+    curl(gateway, "/a/Get", "--http2", "-H", "Content-Type: application/grpc", "-d", "")
+    (line,) = gateway.logged("/a/Get")
+    assert line["grpc_status"] == 14, line
+    assert line["detail"] == f"cannot connect to 127.0.0.1:{world.refused}: Connection refused", line
+    return gateway
