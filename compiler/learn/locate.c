@@ -124,8 +124,12 @@ static struct located subtype_find(struct resources *all, struct located s, cons
 
 	if (discriminator_read(all, &(struct subtypes){ 0 }, s, &table))
 		vec_foreach (const struct selection *, one, &table.selections)
-			if (str_eq(one->value, value))
-				return one->schema;
+			if (str_eq(one->value, value) && one->named.n == 1) {
+				const struct candidate *c = one->named.at[0];
+
+				/* The steps to a nested alternative differ from the document's. */
+				return c->parent ? (struct located){ 0 } : c->schema;
+			}
 	return (struct located){ 0 };
 }
 

@@ -181,6 +181,36 @@ void schema_anchors_put(struct lowering *l, const struct resource *resource, str
 			reference_to(l, *anchor, true));
 }
 
+static struct json *keywords_lower(struct lowering *l, struct located s, bool skips_union);
+
+/* Translates a candidate together with the other keywords of the nested unions around it. */
+static struct json *candidate_lower(struct lowering *l, const struct candidate *c)
+{
+	struct json *o = reference_to(l, c->schema, false);
+
+	for (c = c->parent; c; c = c->parent) {
+		struct json *around = keywords_lower(l, c->nested, true);
+
+		schema_anchors_put(l, c->nested.resource, around);
+		if (!json_first(around))
+			continue;
+		json_set(l->k.a, around, "anyOf", json_format(l->k.a, "[%j]", o));
+		o = around;
+	}
+	return o;
+}
+
+static struct json *selection_lower(struct lowering *l, const struct selection *s)
+{
+	struct json *list = json_array(l->k.a);
+
+	if (s->named.n <= 1)
+		return s->named.n ? candidate_lower(l, s->named.at[0]) : json_null(l->k.a);
+	vec_foreach (const struct candidate *, c, &s->named)
+		json_add(list, candidate_lower(l, c));
+	return json_format(l->k.a, "{'anyOf':%j}", list);
+}
+
 static struct json *discriminator_lower(struct lowering *l, struct located s, struct place p UNUSED)
 {
 	struct json *o = json_object(l->k.a);
@@ -190,12 +220,12 @@ static struct json *discriminator_lower(struct lowering *l, struct located s, st
 	if (!discriminator_read(l->document->resources, &l->document->subtypes, s, &table))
 		return NULL;
 	json_set_str(l->k.a, o, "propertyName", table.property);
-	if (table.otherwise.place.at)
-		json_set(l->k.a, o, "defaultMapping", reference_to(l, table.otherwise, false));
+	if (table.is_union)
+		json_set_bool(l->k.a, o, "anySuffices", true);
+	if (table.otherwise)
+		json_set(l->k.a, o, "defaultMapping", candidate_lower(l, table.otherwise));
 	vec_foreach (const struct selection *, one, &table.selections)
-		json_append(l->k.a, mapping, one->value,
-			one->schema.place.at ? reference_to(l, one->schema, false)
-					     : json_null(l->k.a));
+		json_append(l->k.a, mapping, one->value, selection_lower(l, one));
 	return o;
 }
 
@@ -433,7 +463,12 @@ static bool schema_describes_file(const struct json *s)
 	       (json_get(s, "contentMediaType") && !json_get(s, "contentEncoding"));
 }
 
-struct json *schema_lower(struct lowering *l, struct located s)
+static bool keyword_is_of_union(const char *name)
+{
+	return str_eq(name, "oneOf") || str_eq(name, "anyOf") || str_eq(name, "discriminator");
+}
+
+static struct json *keywords_lower(struct lowering *l, struct located s, bool skips_union)
 {
 	const bool has_only_ref = schema_has_only_ref(l->document->resources, s);
 	const struct json *present[ARRAY_LEN(keywords)] = { 0 };
@@ -451,7 +486,8 @@ struct json *schema_lower(struct lowering *l, struct located s)
 	json_foreach (m, s.place.at) {
 		const struct keyword *k = keyword_find(json_key(m));
 
-		if (!k || (has_only_ref && !str_eq(k->name, "$ref")))
+		if (!k || (has_only_ref && !str_eq(k->name, "$ref")) ||
+			(skips_union && keyword_is_of_union(k->name)))
 			continue;
 		present[k - keywords] = m;
 		/* A oneOf also triggers discriminator_lower, because its alternatives may inherit a
@@ -467,4 +503,9 @@ struct json *schema_lower(struct lowering *l, struct located s)
 	if (!has_only_ref && schema_describes_file(s.place.at))
 		json_set_bool(l->k.a, o, "file", true);
 	return o;
+}
+
+struct json *schema_lower(struct lowering *l, struct located s)
+{
+	return keywords_lower(l, s, false);
 }

@@ -458,6 +458,7 @@ static bool discriminator_load(struct loading *l, const struct json *v, void *to
 	const struct json *otherwise = json_get(v, "defaultMapping");
 
 	*(struct discriminator **)to = d;
+	d->any_suffices = json_is_true(json_get(v, "anySuffices"));
 	return name_read(l, json_get_str(v, "propertyName"), &d->property) &&
 	       map_read(l, json_get(v, "mapping"), &d->mapping) &&
 	       (!otherwise || schema_load(l, otherwise, &d->otherwise));

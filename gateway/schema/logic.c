@@ -191,15 +191,15 @@ static bool alternatives_refuse(struct evaluation *e, const struct frame *f,
 
 /* ---- alternatives ---- */
 
-static bool any_of_check(struct evaluation *e, const struct frame *f)
+static bool any_check(struct evaluation *e, const struct frame *f, const struct schema_list *list,
+	const char *rule)
 {
-	const struct schema_list *list = &f->schema->logic->any;
 	bool ok = list->n == 0;
 
 	/* Stop at the first match, unless an unevaluated keyword needs the marks of all matches. */
 	for (size_t i = 0; i < list->n && (!ok || f->seen); i++)
 		ok |= branch_matches(e, f, list->at[i]);
-	return ok || alternatives_refuse(e, f, list, "anyOf");
+	return ok || alternatives_refuse(e, f, list, rule);
 }
 
 /* Returns whether an alternative allows only null. Generators make a type nullable by adding an
@@ -246,7 +246,8 @@ static bool alternatives_check(struct evaluation *e, const struct frame *f)
 {
 	bool ok = true;
 
-	return should_continue(e, &ok, any_of_check(e, f)) && one_of_check(e, f) && ok;
+	return should_continue(e, &ok, any_check(e, f, &f->schema->logic->any, "anyOf")) &&
+	       one_of_check(e, f) && ok;
 }
 
 /* ---- discriminators ---- */
@@ -269,11 +270,20 @@ static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
 	return false;
 }
 
+/* Checks an object for which the discriminator has selected no schema. */
+static bool unselected_check(struct evaluation *e, const struct frame *f)
+{
+	const struct logic_rules *r = f->schema->logic;
+
+	return r->discriminator->any_suffices && r->one.n > 0 ? any_check(e, f, &r->one, "oneOf")
+							      : alternatives_check(e, f);
+}
+
 /* Applies the schema that the discriminator has selected. If that is NULL or the current schema,
  * anyOf and oneOf decide instead. */
 static bool selected_check(struct evaluation *e, const struct frame *f, const struct schema *s)
 {
-	return s && s != f->schema ? in_place_check(e, f, s) : alternatives_check(e, f);
+	return s && s != f->schema ? in_place_check(e, f, s) : unselected_check(e, f);
 }
 
 /* Validates the object against the schema that the value of its discriminator property selects. */
@@ -282,11 +292,12 @@ static bool subtype_check(struct evaluation *e, const struct frame *f)
 	const struct discriminator *d = f->schema->logic->discriminator;
 	const struct value *tag = value_get(f->value, &d->property, &e->steps);
 
+	if (!tag && !d->otherwise && !d->any_suffices)
+		return violate(e, f, &d->property, "discriminator", "is required");
 	if (!tag)
-		return d->otherwise ? selected_check(e, f, d->otherwise)
-				    : violate(e, f, &d->property, "discriminator", "is required");
+		return selected_check(e, f, d->otherwise);
 	if (tag->type != VALUE_STRING)
-		return alternatives_check(e, f);
+		return unselected_check(e, f);
 	e->steps -= (int64_t)(d->mapping.n / 8);
 	for (const struct named *m = d->mapping.at; m < d->mapping.at + d->mapping.n; m++)
 		if (m->name.n == tag->n && memcmp(m->name.text, tag->text, tag->n) == 0)

@@ -102,6 +102,7 @@ struct discriminator {
 	struct named_list mapping; /* a value without a schema is allowed, and selects none */
 	/* Applies if the tag is missing or not in the mapping. May be NULL. */
 	struct schema *otherwise;
+	bool any_suffices; /* if the tag is missing or selects none, oneOf counts as anyOf */
 };
 
 /* Keywords that apply other schemas to the same value, or depend on those. */

@@ -181,7 +181,7 @@ static void a_discriminator_selects_the_alternative(void **state UNUSED)
 	expect("{'kind':'Cat','lives':'many'}", "/lives: must be an integer");
 	expect("{'kind':'eel'}", "/volts: is required");
 	expect("{'kind':'ant'}", "/kind: must be 'Cat' or 'dog' or 'eel'");
-	expect("{}", "/kind: is required");
+	expect("{}", "");
 	assert_true(is_only_reported("{'kind':'Cat','lives':'many'}"));
 	assert_int_equal(result("{'kind':'dog'}", VALIDATION_COMPATIBLE, false).violations.n, 0);
 	/* Nothing selects the second alternative, so both are tried. */
@@ -190,6 +190,55 @@ static void a_discriminator_selects_the_alternative(void **state UNUSED)
 					   "A: {required: [a]}");
 	expect("{'k':'x','b':1}", "");
 }
+
+/* clang-format off */
+static void a_value_names_each_alternative_that_allows_it(void **state UNUSED)
+{
+	given("3.1.0",
+		"Root: {oneOf: [" REF("Easy") "," REF("Item") "], discriminator: {propertyName: type}},"
+		"Item: {type: object, oneOf: [" REF("Input") "," REF("Call") "], discriminator: {propertyName: type}},"
+		"Easy: {required: [text], properties: {type: {enum: [message]}}},"
+		"Input: {required: [parts], properties: {type: {const: message}}},"
+		"Call: {required: [type, name], properties: {type: {enum: [call]}}}");
+	expect("{'type':'message','text':1}", "");
+	expect("{'type':'message','text':1,'parts':1}", "");
+	expect("{'text':1,'parts':1}", "");
+	expect("{'type':'call','name':1}", "");
+	expect("{'type':'call','text':1}", "/name: is required");
+	expect("{'type':'Item','text':1}", "/type: must be 'call' or 'message'");
+}
+
+static void an_enum_for_all_alternatives_does_not_name_them_all(void **state UNUSED)
+{
+	static const char *const components[] = {
+		"Base: {properties: {kind: {enum: [Card, Cash]}}},"
+		"Card: {allOf: [" REF("Base") ", {required: [digits]}]}, Cash: {allOf: [" REF("Base") "]}",
+		"Base: {properties: {kind: {enum: [Card, Coin]}}},"
+		"Card: {required: [digits], properties: {kind: {const: Card}}}, Cash: {allOf: [" REF("Base") "]}",
+		"Card: {required: [digits], properties: {kind: {enum: [Card, Cash]}}},"
+		"Cash: {properties: {kind: {enum: [Card, Cash]}}}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(components); i++) {
+		given("3.1.0", arena_printf(a,
+			"Root: {oneOf: [" REF("Card") "," REF("Cash") "], discriminator: {propertyName: kind}}, %s",
+			components[i]));
+		expect("{'kind':'Card','digits':1}", "");
+		expect("{'kind':'Card'}", "/digits: is required");
+	}
+}
+
+static void a_nested_union_keeps_its_other_discriminator(void **state UNUSED)
+{
+	given("3.1.0",
+		"Root: {oneOf: [" REF("Message") "," REF("Root") "], discriminator: {propertyName: type}},"
+		"Message: {oneOf: [" REF("User") "," REF("Tool") "], discriminator: {propertyName: role}},"
+		"User: {required: [text], properties: {type: {const: message}}},"
+		"Tool: {required: [name], properties: {type: {const: message}}}");
+	expect("{'type':'message','role':'User','text':1}", "");
+	expect("{'type':'message','role':'Tool','text':1}", "/name: is required");
+}
+/* clang-format on */
 
 static void a_default_mapping_takes_other_values_and_none(void **state UNUSED)
 {
@@ -222,6 +271,9 @@ static void a_discriminator_selects_a_schema_that_extends_its_own(void **state U
 		expect("{'kind':'Lion'}",
 			"/name: is required, /lives: is required, /mane: is required");
 	}
+	given("3.0.3",
+		"Root: {discriminator: {propertyName: kind}}, Cat: {allOf: [" REF("Root") "]}");
+	expect("{}", "/kind: is required");
 	given("3.0.3", "Root: {discriminator: {propertyName: kind}}, Cat: {allOf: [" REF(
 			       "Root") "], type: cat}");
 	assert_non_null(strstr(first_diagnostic(), "warning: components.schemas.Cat.type: "));
@@ -343,6 +395,9 @@ int main(void)
 		cmocka_unit_test(read_only_holds_through_any_composition),
 		cmocka_unit_test(a_discriminator_selects_the_alternative),
 		cmocka_unit_test(a_discriminator_selects_a_schema_that_extends_its_own),
+		cmocka_unit_test(a_value_names_each_alternative_that_allows_it),
+		cmocka_unit_test(an_enum_for_all_alternatives_does_not_name_them_all),
+		cmocka_unit_test(a_nested_union_keeps_its_other_discriminator),
 		cmocka_unit_test(a_default_mapping_takes_other_values_and_none),
 		cmocka_unit_test(an_error_names_the_line_and_the_value),
 		cmocka_unit_test(a_schema_is_in_the_contract_once_in_any_order_of_the_document),
