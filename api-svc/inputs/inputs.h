@@ -122,6 +122,7 @@ struct inputs {
 	const struct policies
 		*policies;	  /* of the tiers that documents name, and of all that tokens may */
 	struct vec missing_tiers; /* const char * */
+	struct vec retired_plans; /* const char *: those in `policies` that were deleted */
 
 	struct vec service_calls; /* of api-svc/inputs/backend_services.c */
 

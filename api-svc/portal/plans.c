@@ -8,8 +8,6 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/stage/stage.h"
-#include "compiler/bundle.h"
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
@@ -57,31 +55,6 @@ void plans_need(const struct inputs *in, struct needs *n)
 
 /* ---- plans whose rate limit is missing ---- */
 
-/* Returns the plan's rate limit from the deployed gateway's settings, or NULL. */
-static const struct policy *deployed_policy(const struct inputs *in, const char *name)
-{
-	const char *text = stage_of_deployment(in);
-	struct toolkit_inputs stage = { .policies = NULL };
-	struct err ignored;
-
-	if (!text || !stage_read(in->arena, text, strlen(text), &stage, &ignored) ||
-		!stage.policies)
-		return NULL;
-	return policies_get(stage.policies, POLICY_SUBSCRIPTION, name);
-}
-
-/* Replaces in->policies by a copy that also contains this policy. */
-static void policy_keep(struct inputs *in, const struct policy *policy)
-{
-	struct policies *all = arena_alloc(in->arena, sizeof(*all));
-
-	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
-		vec_foreach (const struct policy *, p, &in->policies->lists[list])
-			policies_put(in->arena, all, list, p);
-	policies_put(in->arena, all, POLICY_SUBSCRIPTION, policy);
-	in->policies = all;
-}
-
 /* Reports why a plan has no policy. A valid RateLimiting is not reported, because ratelimit-svc is
  * about to publish it. */
 static void plan_report(struct inputs *in, const char *name, bool is_kept)
@@ -118,15 +91,11 @@ void plans_read(struct inputs *in)
 	if (!in->scanned)
 		return;
 	vec_foreach (const struct api_plan *, plan, &in->api.portal.plans) {
-		const struct policy *deployed;
+		const bool is_kept = vec_has_str(&in->retired_plans, plan->name);
 
 		plan_check_cost(in, plan->name);
-		if (plan_has_policy(in, plan->name))
-			continue;
-		deployed = deployed_policy(in, plan->name);
-		if (deployed)
-			policy_keep(in, deployed);
-		plan_report(in, plan->name, deployed != NULL);
+		if (is_kept || !plan_has_policy(in, plan->name))
+			plan_report(in, plan->name, is_kept);
 	}
 }
 

@@ -8,9 +8,8 @@ struct inputs;
 struct json;
 struct needs;
 
-/* Checks the plans, after tiers_read. A plan without a policy sets ResolvedRefs to False, but does
- * not stop a rollout. If the running gateway still has the policy, in->policies keeps it, because
- * subscribers have tokens that name it. */
+/* Checks the plans, after retired_plans_read. A plan that is retired or has no policy sets
+ * ResolvedRefs to False, but does not stop a rollout. */
 void plans_read(struct inputs *in);
 void plans_need(const struct inputs *in, struct needs *n);
 

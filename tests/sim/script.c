@@ -16,6 +16,7 @@
 enum {
 	SECURITIES = 2,
 	TIERS = 3,
+	PLAN_TIER = 2, /* the one of type subscription */
 	ENDPOINTS = 2,
 	DOCUMENTS = 3, /* contents of a document */
 	SETTING_EDITS = 8,
@@ -47,6 +48,7 @@ struct user {
 	int64_t now_us;
 	struct entry *apis;
 	size_t n;
+	struct vec retiring; /* const char *: the namespaces whose plan was ever deleted */
 };
 
 /* ---- deeds ---- */
@@ -317,10 +319,13 @@ static void edit_tier(struct user *u, const char *ns)
 {
 	size_t i = any(u, TIERS);
 
-	if (any(u, 2) == 0)
-		plan_removal(u, KIND_RATE_LIMITING, ns, numbered(u, "tier", i));
-	else
+	if (any(u, 2) != 0) {
 		put_tier(u, ns, i);
+		return;
+	}
+	plan_removal(u, KIND_RATE_LIMITING, ns, numbered(u, "tier", i));
+	if (i == PLAN_TIER && !vec_has_str(&u->retiring, ns))
+		vec_add(u->arena, &u->retiring, arena_dup(u->arena, ns));
 }
 
 static void edit_endpoint(struct user *u, const char *ns)
@@ -540,6 +545,9 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 		u.now_us += US_PER_S;
 		mend(&u);
 	}
+	/* A gateway keeps a deleted plan only if it has had it, which depends on the faults. */
+	vec_foreach (const char *, ns, &u.retiring)
+		put_tier(&u, ns, PLAN_TIER);
 	if (s->script % 3 == 1)
 		releases_plan(s, u.now_us);
 	if (s->script < SCRIPT_FIRST_WITH_PLATFORM)

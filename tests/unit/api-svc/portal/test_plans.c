@@ -16,6 +16,13 @@ static void limit_put(struct served *s, const char *type)
 }
 
 /* As ratelimit-svc does. */
+static void policies_publish(struct served *s, const struct policies *all)
+{
+	served_put(s, "ConfigMap", CALLER_POLICIES_CONFIG_MAP,
+		arena_printf(s->arena, "'data':{'" POLICIES_KEY "':%s}",
+			json_text(s->arena, json_string(s->arena, policies_yaml(s->arena, all)))));
+}
+
 static void limit_publish(struct served *s, int count)
 {
 	struct policies all;
@@ -24,9 +31,7 @@ static void limit_publish(struct served *s, int count)
 	policies_put(s->arena, &all, POLICY_SUBSCRIPTION,
 		&(struct policy){
 			.name = "starter", .count = count, .unit_time = 2, .time_unit = "day" });
-	served_put(s, "ConfigMap", CALLER_POLICIES_CONFIG_MAP,
-		arena_printf(s->arena, "'data':{'" POLICIES_KEY "':%s}",
-			json_text(s->arena, json_string(s->arena, policies_yaml(s->arena, &all)))));
+	policies_publish(s, &all);
 }
 
 static struct served *api_with_plans(struct arena *a, const char *plans)
@@ -138,6 +143,64 @@ static void the_gateway_keeps_the_limit_of_a_deleted_plan(void **state UNUSED)
 	assert_true(json_equal(served_stage_secret(s), before));
 }
 
+/* Publishes the plans p<first> to p<last>, each with its number as its limit. */
+static void numbered_publish(struct served *s, int first, int last)
+{
+	struct policies all;
+
+	policies_defaults(s->arena, &all);
+	for (int i = first; i <= last; i++)
+		policies_put(s->arena, &all, POLICY_SUBSCRIPTION,
+			&(struct policy){ .name = arena_printf(s->arena, "p%d", i),
+				.count = i,
+				.unit_time = 1,
+				.time_unit = "day" });
+	policies_publish(s, &all);
+	served_settle(s);
+}
+
+static bool stage_has(struct served *s, int i)
+{
+	return strstr(served_stage(s), arena_printf(s->arena, "\"p%d\"", i)) != NULL;
+}
+
+static void consumer_publish(struct served *s, const char *plan)
+{
+	const char *policy = json_text(s->arena,
+		json_format(s->arena,
+			"{'type':'apikey','entries':[],'consumers':[{'name':'acme','keySha256':[],'plan':%s}]}",
+			plan));
+
+	served_put(s, "Secret", "partners-security",
+		arena_printf(s->arena, "'data':{'security.json':'%s'}",
+			base64_encode(s->arena, policy, strlen(policy))));
+}
+
+static void the_latest_deleted_plans_and_those_of_consumers_are_kept(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[]");
+	const char *before;
+
+	consumer_publish(s, "p1");
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(s, "{'security':['partners']}");
+	numbered_publish(s, 1, 40);
+	numbered_publish(s, 10, 40);
+	served_says(s, "ResolvedRefs", "Security \"partners\" have the plan \"p1\"");
+	served_says(s, "Programmed", "True");
+	numbered_publish(s, 41, 41);
+	served_spec(s, "{'timeoutSeconds':17}");
+	served_settle(s);
+	for (int i = 1; i <= 41; i++)
+		assert_int_equal(stage_has(s, i), i == 1 || i >= 10);
+	before = arena_dup(a, served_stage(s));
+	consumer_publish(s, "p41");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_string_equal(served_stage(s), before);
+}
+
 static void an_invalid_document_keeps_the_listed_limits(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -215,6 +278,7 @@ int main(void)
 		cmocka_unit_test(an_offer_to_customers_ends_also_while_the_api_is_invalid),
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),
 		cmocka_unit_test(the_gateway_keeps_the_limit_of_a_deleted_plan),
+		cmocka_unit_test(the_latest_deleted_plans_and_those_of_consumers_are_kept),
 		cmocka_unit_test(an_invalid_document_keeps_the_listed_limits),
 		cmocka_unit_test(plans_need_a_security_that_accepts_the_portal),
 		cmocka_unit_test(invalid_plans_are_refused),
