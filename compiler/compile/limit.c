@@ -201,8 +201,8 @@ void limits_check_plans(struct reader *r, const struct toolkit_inputs *in, const
 			if (!str_eq(plan, "Unlimited") &&
 				!limits_find(&c->limits, LIMIT_SUBSCRIPTION, plan))
 				reader_warn(r, "PlanNotFound", (struct place){ .path = security },
-					"the consumers with the plan \"%.253s\" get %d calls a minute, because there is no such RateLimiting of type subscription; create it, or correct their plan",
-					plan, MISSING_PLAN_CALLS);
+					"the consumers with the plan \"%.253s\" get status 503, because there is no such RateLimiting of type subscription; create it, or correct their plan",
+					plan);
 	}
 }
 

@@ -370,6 +370,7 @@ static bool is_within_limits(struct decision *d)
 	if (who.is_known) {
 		const char *tier = subscription_resolve(d);
 
+		who.has_claims = d->verdict->token.n > 0 || d->is_opaque || t->is_consumer;
 		who.user = t->subject;
 		who.issuer = t->issuer;
 		if (str_empty(t->issuer))

@@ -387,6 +387,10 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900807,
 		.reason = "burst limit of the plan" },
 	[REFUSAL_NO_POLICY] = { .status = 500, .code = 900809, .reason = "no such policy" },
+	[REFUSAL_NO_PLAN] = { .status = 503,
+		.code = 503,
+		.reason = "no such plan",
+		.description = "The limits of your plan are not available yet" },
 	[REFUSAL_CLIENT_BUDGET] = { .status = 429, .code = 429, .reason = "client budget" },
 
 	/* Hooks. */

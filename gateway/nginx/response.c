@@ -6,6 +6,7 @@
 #include "gateway/core/contract/cache_control.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/limit/header.h"
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
@@ -121,18 +122,18 @@ static bool backend_limit_is_nearer(const ngx_http_request_t *r, const struct ve
 {
 	if (!r->upstream || r->cached || r->err_status != 0)
 		return false;
-	const ngx_table_elt_t *h = response_header(r, "ratelimit-remaining");
-	const ngx_int_t remaining = h ? ngx_atoi(h->value.data, h->value.len) : NGX_ERROR;
-
-	return r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ||
-	       (remaining != NGX_ERROR && remaining < (ngx_int_t)l->remaining);
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && limit_header_remaining(span_of_ngx(&h->key),
+					    span_of_ngx(&h->value)) < l->remaining)
+			return true;
+	return r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS;
 }
 
 /* Replaces all RateLimit headers, so that those of two limits are never mixed. */
 static bool limit_headers_set(ngx_http_request_t *r, struct ctx *ctx, const struct verdict_limit *l)
 {
 	header_foreach (h, &r->headers_out.headers)
-		if (span_starts_nocase(span_of_ngx(&h->key), "ratelimit-"))
+		if (header_is_of_limit(span_of_ngx(&h->key)))
 			response_header_remove(&r->headers_out, h);
 	return number_header_set(r, ctx, "RateLimit-Limit", l->count) &&
 	       number_header_set(r, ctx, "RateLimit-Remaining", l->remaining) &&
@@ -156,7 +157,7 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 	const struct verdict_limit *l = &ctx->verdict.limit;
 
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
-		ctx->refusal == REFUSAL_OVERLOADED ||
+		ctx->refusal == REFUSAL_OVERLOADED || ctx->refusal == REFUSAL_NO_PLAN ||
 		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
 		return number_header_set(r, ctx, "Retry-After", RETRY_AFTER_S) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
@@ -277,7 +278,7 @@ static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *c
 	if (ctx->verdict.cors.origin.n == 0)
 		return span_of("");
 	if (ctx->has_limit_headers)
-		names = "X-Request-ID, Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset";
+		names = "X-Request-ID, Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset, RateLimit, RateLimit-Policy";
 	else if (r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ||
 		 ctx->refusal == REFUSAL_CIRCUIT_OPEN)
 		names = "X-Request-ID, Retry-After";

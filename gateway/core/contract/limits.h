@@ -97,10 +97,6 @@ struct limits {
 	size_t n[LIMIT_LISTS];
 };
 
-enum {
-	MISSING_PLAN_CALLS = 500, /* each minute, for a consumer whose plan the contract lacks */
-};
-
 /* NULL: no such policy. */
 const struct limit *limits_find(const struct limits *l, enum limit_list list, const char *name);
 

@@ -27,7 +27,7 @@ struct span address_list_trusted(struct arena *a, struct span client, struct spa
 /* The entries of X-Forwarded-For that no trusted proxy wrote. */
 struct span address_list_untrusted(struct span forwarded_for, unsigned int proxies);
 
-/* What a limit is asked for: a request, its client's address, and its verified JWT or consumer
+/* What a limit is asked for: a request, its client's address, and its verified token or consumer
  * (NULL: none). */
 struct condition_facts {
 	const struct core_request *request;

@@ -346,15 +346,10 @@ static void add_burst(struct levels *l, const struct limit *plan, struct window_
 
 /* Adds a consumer's plan. Without countTogether, it has the key that the consumer has without a
  * plan, so a change of the plan keeps the count. */
-static void add_plan(const struct planned_consumer *c, struct levels *l)
+static void add_plan(const struct limit *limit, struct levels *l)
 {
-	static const struct limit of_missing_plan = {
-		.name = "Default", .count = MISSING_PLAN_CALLS, .unit_s = 60, .units = 1
-	};
-	const struct limit *limit = limits_find(&l->contract->limits, LIMIT_SUBSCRIPTION, c->plan);
+	const struct planned_consumer *c = &l->who->consumer;
 
-	if (!limit)
-		limit = &of_missing_plan;
 	if (!condition_holds(limit, &l->facts))
 		return;
 	if (limit->counts_together)
@@ -398,8 +393,13 @@ static bool add_caller(const struct caller *who, const struct verdict *v, struct
 			return tier_is_missing(l, who->api_tier);
 		add_api(limit, l);
 	}
-	if (!is_unlimited(who->consumer.plan))
-		add_plan(&who->consumer, l);
+	if (!is_unlimited(who->consumer.plan)) {
+		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->consumer.plan);
+		l->lacks_plan = !limit;
+		if (!limit)
+			return tier_is_missing(l, who->consumer.plan);
+		add_plan(limit, l);
+	}
 	if (subscription_is_limited(who, v->api)) {
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)

@@ -37,6 +37,8 @@ struct planned_consumer {
 struct caller {
 	bool is_known;		   /* false: an operation without security; the address counts */
 	const struct token *token; /* for its claims; may be NULL */
+	bool has_claims; /* conditions read them: it has a JWT, an opaque token or a consumer's key
+			  */
 	bool has_application;
 	const char *issuer;
 	const char *security; /* that knows a caller without an issuer; NULL for others */
@@ -72,7 +74,8 @@ struct levels {
 	int64_t carried[WINDOW_USES]; /* what each use's count lacks to that of its policy */
 	size_t n;
 	const char *missing; /* a tier without a policy */
-	bool has_former;     /* some keys differ from those of 0.2.0 */
+	bool lacks_plan; /* that tier is a consumer's plan, which may arrive after the consumer */
+	bool has_former; /* some keys differ from those of 0.2.0 */
 };
 
 struct level_texts level_texts_make(struct arena *a, const struct contract *c);

@@ -102,12 +102,12 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		.counters = &t->counters,
 		.a = a,
 		.who = who,
-		.facts = { r, r->client, ret->token.n + ret->consumer.n > 0 ? who->token : NULL },
+		.facts = { r, r->client, who->has_claims ? who->token : NULL },
 		.verdict = ret };
 	size_t refused, shown;
 
 	if (!levels_collect(&l)) {
-		fault_set(a, REFUSAL_NO_POLICY, ret);
+		fault_set(a, l.lacks_plan ? REFUSAL_NO_PLAN : REFUSAL_NO_POLICY, ret);
 		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}

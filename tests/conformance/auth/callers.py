@@ -267,6 +267,20 @@ def callers_are_denied_by_all_workers_during_a_refused_edit(world, _):
 
 
 @pytest.mark.story
+def callers_with_opaque_tokens_meet_the_conditions_of_limits(world, _):
+    limit = daily(2, conditions={"jwtClaimsCondition": {"claimUrl": "sub", "attribute": "alice"}})
+    gateway = serve(
+        world,
+        "security: [opaque: []]\n" + ANY,
+        api={"rateLimits": ["of-alice"]},
+        policies={"resourcePolicies": [{"of-alice": limit}]},
+    )
+    alice, bob = {"Authorization": "Bearer good"}, {"Authorization": "Bearer good-for-bob"}
+    expect(gateway, [("/x", alice, 200), ("/x", alice, 200), ("/x", alice, 429)] + 3 * [("/x", bob, 200)])
+    return gateway
+
+
+@pytest.mark.story
 def callers_that_are_consumers_have_scopes_and_lose_their_keys(world, _):
     crowd = [consumer(f"job-{n}", f"key-{n}") for n in range(2000)]
     billing = {"scopes": ["read", "list"], "claims": {"tenant": "red"}}

@@ -63,9 +63,22 @@ def each_consumer_has_the_count_of_its_plan(world, _):
         (429, "0"),
     ]
     assert found[-1][1]["Retry-After"]
-    assert [limit_of(gateway, key) for key in ("free", "lost", "owner")] == [None, "500", None]
+    assert [limit_of(gateway, key) for key in ("free", "owner")] == [None, None]
     check = subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, text=True, check=True)
-    assert (check.stdout + check.stderr).count('the plan "gone" get 500 calls a minute') == 1
+    assert (check.stdout + check.stderr).count('the plan "gone" get status 503') == 1
+    gateway.stop()
+
+
+@pytest.mark.story
+def a_consumer_gets_503_until_its_plan_arrives(world, _):
+    folder = folder_write(world, "late", consumer("acme", "acme", plan="late"))
+    gateway = serve(world, folder, "--watch")
+    for protocol in ("--http1.1", "--http2"):
+        status, headers = head_of(gateway, protocol, "/x", "-H", "api_key: acme")
+        assert (status, int(headers["Retry-After"]) > 0) == (503, True)
+    save(folder / "late.yaml", json.dumps(plan("late", 1)))
+    wait("the plan", lambda: statuses(gateway, "acme", 1) == [200])
+    wait("the limit", lambda: statuses(gateway, "acme", 1) == [429])
     gateway.stop()
 
 

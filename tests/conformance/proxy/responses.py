@@ -102,6 +102,10 @@ def a_caller_gets_one_set_of_rate_limit_headers(world, _):
     assert limits(2) == [["10"], ["2"], ["10;w=1"]]
     assert limits(8, 429) == [["10"], ["8"], ["10;w=1"]]
     assert limits(None, 429) == [None, None, None]
+    names = "RateLimit", "RateLimit-Policy", "RateLimit-Limit"
+    for value, is_nearer in (('"minute";r=1;t=9', True), ('"minute";r=50;t=9', False)):
+        headers = head_of(gateway, "--http1.1", say("", f"RateLimit:{value}", "RateLimit-Policy:60"))[1]
+        assert [headers[name] for name in names] == ([value, "60", None] if is_nearer else [None, None, "9"])
     return gateway
 
 
