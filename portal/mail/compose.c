@@ -27,6 +27,7 @@
 #include "portal/mail/recipients.h"
 #include "portal/people/binding.h"
 #include "portal/people/provider.h"
+#include "portal/usage/total.h"
 
 enum {
 	HOUR_S = 3600,
@@ -277,7 +278,8 @@ static void suspension_compose(const struct composer *c, const struct json *noti
 }
 
 /* Warns a subscriber that a quota of a day or longer is nearly or fully used. Each of the two
- * warnings is sent once in a period. */
+ * warnings is sent once in a period, and for a plan that counts across APIs once for all of them.
+ */
 static void quota_compose(struct composer *c, const struct entry *e, const struct json *notice)
 {
 	struct txn *t = c->t;
@@ -292,8 +294,8 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	const struct subscription *s;
 	const struct json *limit;
 	struct application app;
-	const char *id;
-	bool is_due;
+	const char *id, *subject;
+	bool is_shared, is_due;
 
 	application_decode(a,
 		indexer_get(t->portal->applications, a, t->portal->ns,
@@ -307,7 +309,12 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		json_get_int(limit, is_cost ? "cost" : "count", 0) != count || end_s <= t->now_s ||
 		end_s > t->now_s + 2 * json_get_int(limit, "seconds", 0))
 		return;
-	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
+	is_shared = e->gateway && json_is_true(json_get(limit, "shared"));
+	id = arena_printf(a, "%s %s %s %lld", app.id,
+		is_shared ? total_shared_id(a, e->gateway, s->policy) : e->id, s->policy, count);
+	subject = is_shared
+			  ? arena_printf(a, "Plan %s", message_inline(a, plans_title(e, s->policy)))
+			  : api_name(a, e);
 	/* Record the "nearly used" warning even at 100 %, so that it cannot follow the "fully used"
 	 * warning, which has its own entry in the ledger. */
 	is_due = ledger_take_warning(&c->ledger, id, end_s);
@@ -315,11 +322,11 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		is_due = ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s);
 	if (is_due)
 		users_mail_add(c, recipients_of(t, &app, s),
-			arena_printf(
-				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
+			arena_printf(a, "%s: %lld %% of your quota is used", subject, percent),
 			arena_printf(a,
-				"Your plan allows %lld %s until %s.\nYou can change it on the application's page.\n\n%s",
+				"Your plan allows %lld %s%s until %s.\nYou can change it on the application's page.\n\n%s",
 				count, is_cost ? "cost units" : "calls",
+				is_shared ? " across all its APIs" : "",
 				clock_rfc3339(a, end_s * 1000),
 				application_text(c, app.name, app.id)));
 }

@@ -96,6 +96,30 @@ static bool row_is_visible(const struct txn *t, const struct application *app,
 		 : json_get_int(json_get(row, "calls"), "ok", 0) > 0;
 }
 
+/* Returns {"<API id>": {"<plan>": {count, cost}}} for the shared plans that the application has
+ * used at any API. Those APIs may have been deleted since. */
+static struct json *shared_quotas(
+	struct txn *t, const struct application *app, const struct json *report)
+{
+	struct arena *a = t->arena;
+	struct json *by_api = json_object(a);
+
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+		json_foreach (plan, e->plans) {
+			const char *name = json_get_str(plan, "name");
+			struct json *quotas;
+
+			if (!json_is_true(json_path(plan, "limit", "shared", NULL)) ||
+				!e->gateway || !application_subscription_to(app, e))
+				continue;
+			quotas = report_shared_quotas(
+				a, report, total_shared_id(a, e->gateway, name), t->now_s);
+			if (json_first(quotas))
+				json_set(a, json_sub(a, by_api, e->id), name, quotas);
+		}
+	return by_api;
+}
+
 void site_application_usage(struct txn *t)
 {
 	struct json *rows = json_array(t->arena);
@@ -107,6 +131,7 @@ void site_application_usage(struct txn *t)
 	report = read_report(t, "*", app.id, DEFAULT_DAYS);
 	if (!report)
 		return;
+	json_set(t->arena, report, "sharedQuotas", shared_quotas(t, &app, report));
 	json_foreach (row, json_get(report, "rows"))
 		if (row_is_visible(t, &app, row, entry_of_row(t, row)))
 			json_add(rows, row_with_names(t, row, entry_of_row(t, row)));

@@ -208,3 +208,32 @@ struct json *report_make(
 	json_set(a, report, "rows", r.rows);
 	return report;
 }
+
+/* ---- plans that count across APIs ---- */
+
+static int64_t quota_used(const struct json *quota)
+{
+	return json_get_int(quota, "limit", 0) - json_get_int(quota, "remaining", 0);
+}
+
+/* Each API has reported the count at its own last call, so the highest use is the latest. */
+static const struct json *quota_later(
+	const struct json *kept, const struct json *seen, const char *id, int64_t now_s)
+{
+	if (!str_eq(json_get_str(seen, "shared"), id) || json_get_int(seen, "resets", 0) <= now_s)
+		return kept;
+	return !kept || quota_used(seen) > quota_used(kept) ? seen : kept;
+}
+
+struct json *report_shared_quotas(
+	struct arena *a, const struct json *report, const char *id, int64_t now_s)
+{
+	const struct json *count = NULL;
+	const struct json *cost = NULL;
+
+	json_foreach (row, json_get(report, "rows")) {
+		count = quota_later(count, json_path(row, "planQuotas", id, NULL), id, now_s);
+		cost = quota_later(cost, json_get(row, "costQuota"), id, now_s);
+	}
+	return json_prune(json_format(a, "{'count':%j,'cost':%j}", count, cost));
+}

@@ -17,4 +17,9 @@ int64_t report_since(int64_t now_s, int64_t days);
 struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_s, int64_t days,
 	int64_t first_day_s);
 
+/* Returns {count, cost}, the present quotas of a plan that counts across APIs, in a report about
+ * one application. `id` is the plan's total_shared_id. Quotas without calls are left out. */
+struct json *report_shared_quotas(
+	struct arena *a, const struct json *report, const char *id, int64_t now_s);
+
 #endif

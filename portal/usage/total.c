@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -43,6 +44,14 @@ enum {
 const char *total_filter(struct arena *a, const char *api, const char *application)
 {
 	return arena_printf(a, "totals.%s.%s.*", api, application);
+}
+
+/* It is a hash, because customers see it, and need not know the namespace. */
+const char *total_shared_id(struct arena *a, const char *gateway, const char *plan)
+{
+	const char *text = arena_printf(a, "%.*s/%s", (int)strcspn(gateway, "/"), gateway, plan);
+
+	return arena_printf(a, "%.16s", sha256_hex(a, text, strlen(text)));
 }
 
 /* ---- events ---- */
@@ -420,9 +429,24 @@ static void add_recent(
 
 static struct json *quota_copy(struct arena *a, const struct json *reported, int64_t time_s)
 {
-	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l,'time':%l}",
+	return json_prune(json_format(a,
+		"{'limit':%l,'remaining':%l,'resets':%l,'time':%l,'shared':%s}",
 		json_get_int(reported, "limit", 0), json_get_int(reported, "remaining", 0),
-		json_get_int(reported, "resets", 0), time_s);
+		json_get_int(reported, "resets", 0), time_s, json_get_str(reported, "shared")));
+}
+
+/* Returns one of the line's quotas in the form that totals store, or NULL if it has none. */
+static const struct json *quota_of_line(
+	struct arena *a, const struct usage_line *l, const char *member)
+{
+	const struct json *reported = json_get(l->json, member);
+	const bool is_shared = l->owner && json_is_true(json_get(reported, "shared"));
+	struct json *quota = reported ? quota_copy(a, reported, l->time_s) : NULL;
+
+	if (quota)
+		json_set_str(a, quota, "shared",
+			is_shared ? total_shared_id(a, l->gateway, l->plan) : NULL);
+	return quota;
 }
 
 static bool quota_is_lower(const struct json *reported, const struct json *kept)
@@ -449,23 +473,26 @@ static void quota_keep_latest(struct arena *a, struct json *parent, const char *
 
 	if (!reported)
 		return;
-	is_later = quota_is_lower(reported, last) || quota_window_differs(reported, last);
+	is_later = quota_is_lower(reported, last) || quota_window_differs(reported, last) ||
+		   !str_eq(json_get_str(reported, "shared"), json_get_str(last, "shared"));
 	json_set(a, parent, member, quota_copy(a, is_later ? reported : last, time_s));
 }
 
 static void add_quotas(struct arena *a, struct json *total, const struct usage_line *l)
 {
-	const struct json *quota = json_get(l->json, "quota");
-	const struct json *plan_quota = json_get(l->json, "planQuota");
+	const struct json *quota = quota_of_line(a, l, "quota");
+	const struct json *plan_quota = quota_of_line(a, l, "planQuota");
 	const struct json *by_limit = json_get(total, "planQuotas");
+	const char *shared = json_get_str(plan_quota, "shared");
 	const char *limit =
-		arena_printf(a, "%lld", (long long)json_get_int(plan_quota, "limit", 0));
+		shared ? shared
+		       : arena_printf(a, "%lld", (long long)json_get_int(plan_quota, "limit", 0));
 
 	if (quota && quota_is_lower(quota, json_get(total, "lowest")))
 		json_set(a, total, "lowest", quota_copy(a, quota, l->time_s));
 	quota_keep_latest(a, total, "quota", quota, l->time_s);
 	quota_keep_latest(a, total, "planQuota", plan_quota, l->time_s);
-	quota_keep_latest(a, total, "costQuota", json_get(l->json, "costQuota"), l->time_s);
+	quota_keep_latest(a, total, "costQuota", quota_of_line(a, l, "costQuota"), l->time_s);
 	/* Also keep one quota for each limit, because the plan can change during the day. */
 	if (plan_quota && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
 		quota_keep_latest(

@@ -195,7 +195,7 @@ export async function applicationPage(main, id) {
 			current.subscriptions.map(planNews),
 		);
 		show(keys, keysView(current, report, again));
-		show(subscriptions, subscriptionsView(current, report?.rows, who, again));
+		show(subscriptions, subscriptionsView(current, report, who, again));
 		show(settings, settingsView(current, who, again));
 	}
 	// WSO2's portal has the addresses /productionkeys and /sandboxkeys.

@@ -107,6 +107,7 @@ export function faultsOf(api, operation) {
 		api.limit && 900800,
 		operation.limit && 900802,
 		900804,
+		api.plans.some((plan) => plan.limit?.burst) && 900807,
 		101503,
 		101504,
 	]

@@ -7,8 +7,17 @@ import { limitText } from './words.js';
 export const hasPlans = (plans) => plans.length > 1 || Boolean(plans[0]?.limit);
 export const planNamed = (plans, name) => plans.find((plan) => plan.name === name);
 export const planTitle = (plans, name) => planNamed(plans, name)?.title ?? name;
-export const planLimit = ({ limit }) =>
-	limit ? `${limitText(limit)}${limit.soft ? ', not enforced' : ''}` : 'No limit';
+export function planLimit({ limit }) {
+	if (!limit) return 'No limit';
+	return [
+		limitText(limit),
+		limit.shared && ' across all APIs of this plan',
+		limit.soft && ', not enforced',
+		limit.burst && `, and at most ${limitText(limit.burst)}`,
+	]
+		.filter(Boolean)
+		.join('');
+}
 
 const mark = (isSet, text) => isSet && [' ', el('span', { class: 'mark' }, text)];
 const planView = (plan, marksApproval = true) => [

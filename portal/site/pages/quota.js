@@ -24,52 +24,63 @@ function meter(seen, limit, label, prefix = '') {
 	];
 }
 
-// Plans with the same period share a counter, unless only one of them limits cost.
+// Plans with the same period share a counter, unless only one of them limits cost, or one counts across APIs.
 const sharesCounter = (limit, other) =>
-	other?.seconds === limit.seconds && Boolean(other.cost) === Boolean(limit.cost);
+	other?.seconds === limit.seconds &&
+	Boolean(other.cost) === Boolean(limit.cost) &&
+	!limit.shared &&
+	!other.shared;
 
-// The use under each plan with the same counter counts. measure is 'count' or 'cost'. Undefined without calls in this window.
-function currentQuota(own, measure, plans, quotas) {
+// Returns the reported quotas of the plan's counter in this window. The use under each plan with the same counter counts.
+function quotasOfCounter(plan, measure, plans, row) {
+	if (plan.limit.shared) return [row?.shared?.[plan.name]?.[measure]].filter(Boolean);
 	const sizes = plans
-		.filter(({ limit }) => sharesCounter(own, limit))
+		.filter(({ limit }) => sharesCounter(plan.limit, limit))
 		.map(({ limit }) => limit[measure]);
-	const seen = quotas.filter(({ limit, resets }) => sizes.includes(limit) && resets > now());
-	const used = Math.max(...seen.map(({ limit, remaining }) => limit - remaining));
-	return (
-		seen[0] && { ...seen[0], limit: own[measure], remaining: Math.max(own[measure] - used, 0) }
+	return (measure === 'cost' ? [row?.costQuota] : seenQuotas(row)).filter(
+		(quota) => quota && !quota.shared && sizes.includes(quota.limit) && quota.resets > now(),
 	);
+}
+
+// measure is 'count' or 'cost'. Undefined without calls in this window.
+function currentQuota(plan, measure, plans, row) {
+	const own = plan.limit[measure];
+	const seen = quotasOfCounter(plan, measure, plans, row);
+	const used = Math.max(...seen.map(({ limit, remaining }) => limit - remaining));
+	return seen[0] && { ...seen[0], limit: own, remaining: Math.max(own - used, 0) };
 }
 
 function callsView(plan, plans, row) {
 	if (plan?.limit)
-		return meter(
-			currentQuota(plan.limit, 'count', plans, seenQuotas(row)),
-			plan.limit.count,
-			'Quota left',
-		);
+		return meter(currentQuota(plan, 'count', plans, row), plan.limit.count, 'Quota left');
 	const isOfOtherPlan = plan && seenQuotas(row).some(({ limit }) => limit === row.quota?.limit);
 	return row?.quota && !isOfOtherPlan ? quotaText(row.quota) : null;
 }
 
-function costView(plan, plans, seen) {
+function costView(plan, plans, row) {
 	const costMeter = (quota, limit) => meter(quota, limit, 'Cost units left', 'Cost units: ');
+	const seen = row?.costQuota;
 	if (plan?.limit?.cost)
-		return costMeter(
-			currentQuota(plan.limit, 'cost', plans, seen ? [seen] : []),
-			plan.limit.cost,
-		);
+		return costMeter(currentQuota(plan, 'cost', plans, row), plan.limit.cost);
 	return seen && !plans.some(({ limit }) => limit?.cost === seen.limit)
 		? costMeter(seen, seen.limit)
 		: null;
 }
 
-// Returns a sentence if the calls already made exceed the quota of the plan `name`, or may do so. row: of a usage report, if there is one.
+// Returns an API's row of an application's usage report, with the quotas that it shares with other APIs.
+export const quotaRowOf = (report, api) => ({
+	...report?.rows.find((row) => row.api === api.id),
+	shared: report?.sharedQuotas?.[api.id],
+});
+
+// Returns a sentence if the calls already made exceed the quota of the plan `name`, or may do so. row: of quotaRowOf, if there is a report.
 export function quotaWarning(plans, current, name, row) {
-	const limit = planNamed(plans, name)?.limit;
+	const plan = planNamed(plans, name);
+	const limit = plan?.limit;
 	if (!limit || limit.soft) return null;
 	const quotas = [
-		currentQuota(limit, 'count', plans, seenQuotas(row)),
-		limit.cost && row?.costQuota && currentQuota(limit, 'cost', plans, [row.costQuota]),
+		currentQuota(plan, 'count', plans, row),
+		limit.cost && currentQuota(plan, 'cost', plans, row),
 	];
 	const usedUp = quotas.find((quota) => quota?.remaining === 0);
 	if (usedUp)
@@ -90,10 +101,10 @@ export function quotaWarning(plans, current, name, row) {
 export const quotaDays = (plans, policy) =>
 	Math.min(Math.ceil((planNamed(plans, policy)?.limit?.seconds ?? 0) / DAY_S) + 1, MAX_DAYS);
 
-// Without a limit of the plan, it shows the nearest other limit. row: of a usage report, or nothing without calls.
+// Without a limit of the plan, it shows the nearest other limit. row: of quotaRowOf.
 export function quotaView({ api: { plans }, policy }, row) {
 	const plan = planNamed(plans, policy);
 	const calls = callsView(plan, plans, row);
-	const cost = costView(plan, plans, row?.costQuota);
+	const cost = costView(plan, plans, row);
 	return cost ? [calls, cost].flat() : calls;
 }

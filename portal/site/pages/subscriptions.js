@@ -3,7 +3,7 @@ import { button, confirmation, decide } from './action.js';
 import { el, table } from './dom.js';
 import { apiNames, subscriptionEffects } from './effects.js';
 import { planSummary } from './plans.js';
-import { quotaView } from './quota.js';
+import { quotaRowOf, quotaView } from './quota.js';
 import { get, portal, store } from './server.js';
 import { changeButton } from './upgrade.js';
 import { apiText, reasonView, stateMark, subscriptionMark } from './words.js';
@@ -16,8 +16,6 @@ const apiCell = (api) => [
 	stateMark(api),
 	api.successor && el('div', { class: 'soft' }, 'Successor: ', apiLink(api.successor)),
 ];
-
-const rowOf = (rows, { api }) => rows?.find((row) => row.api === api.id);
 
 async function unsubscribe({ id, api, etag }, again) {
 	const { keys, hasCredentials, obstacle } = await get(portal(`/subscriptions/${id}/keys`));
@@ -43,8 +41,8 @@ async function unsubscribe({ id, api, etag }, again) {
 	);
 }
 
-// rows: of the usage report; null if it cannot be read.
-export function subscriptionsView({ subscriptions, suspensionReason }, rows, who, again) {
+// report is null if the usage cannot be read.
+export function subscriptionsView({ subscriptions, suspensionReason }, report, who, again) {
 	if (!subscriptions.length)
 		return el(
 			'p',
@@ -60,10 +58,10 @@ export function subscriptionsView({ subscriptions, suspensionReason }, rows, who
 			const { api, policy, requestedPolicy, status, reason } = subscription;
 			const isEnded = api.state === 'RETIRED';
 			const quota =
-				rows &&
+				report &&
 				status === 'UNBLOCKED' &&
 				!isEnded &&
-				quotaView(subscription, rowOf(rows, subscription));
+				quotaView(subscription, quotaRowOf(report, api));
 			return [
 				apiCell(api),
 				planSummary(api.plans, policy, requestedPolicy),
@@ -75,7 +73,7 @@ export function subscriptionsView({ subscriptions, suspensionReason }, rows, who
 					el(
 						'div',
 						{ class: 'actions' },
-						changeButton(subscription, rowOf(rows, subscription), again),
+						changeButton(subscription, quotaRowOf(report, api), again),
 						subscription.mayRemove &&
 							button('Unsubscribe', () => unsubscribe(subscription, again), {
 								style: 'danger',

@@ -43,7 +43,7 @@ function planDialog({ id, api, policy, etag }, verb, chosen, again, row) {
 	);
 }
 
-// row: of a usage report, or nothing without calls.
+// row: of quotaRowOf.
 export const changeButton = (subscription, row, again) =>
 	canChange(subscription) &&
 	subscription.api.plans.some((plan) => plan.name !== subscription.policy) &&

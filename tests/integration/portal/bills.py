@@ -131,4 +131,6 @@ def events(n, api="store", id_header="Nats-Msg-Id", caller=None):
 
 
 if __name__ == "__main__":
-    {"legacy": legacy, "statistics": statistics, "days": days, "events": events, "consumer": consumer}[sys.argv[1]](*sys.argv[2:])
+    {"legacy": legacy, "statistics": statistics, "days": days, "events": events, "consumer": consumer}[sys.argv[1]](
+        *sys.argv[2:]
+    )

@@ -138,6 +138,21 @@ def subscriber_is_warned_of_a_smaller_plan(person: Person, application: str) -> 
     assert "count towards p5" in smaller and larger is None, (smaller, larger)
 
 
+def shared_plan_shows_the_calls_to_other_apis(person: Person) -> None:
+    shared, own, limit = person.driver.execute_async_script("""
+        const limit = {count: 5, seconds: 86400}
+        const pro = {name: 'pro', limit: {...limit, shared: true, burst: {count: 2, seconds: 1}}}
+        const api = {id: 'v2', plans: [pro, {name: 'own', limit}]}
+        const count = {limit: 5, remaining: 1, resets: Date.now() / 1000 + 3600, shared: 'id'}
+        const report = {rows: [{api: 'v2', planQuota: {...count, remaining: 4}}], sharedQuotas: {v2: {pro: {count}}}}
+        Promise.all([import('/devportal/quota.js'), import('/devportal/plans.js')]).then(([quota, plans]) => [
+            ...['pro', 'own'].map(policy => quota.quotaView({api, policy}, quota.quotaRowOf(report, api))[0].textContent),
+            plans.planLimit(pro),
+        ]).then(arguments[0])""")
+    assert shared.startswith("1 of 5 until") and own == "5 of 5", (shared, own)
+    assert limit == "5 calls per day across all APIs of this plan, and at most 2 calls per second", limit
+
+
 def publisher_changes_the_plan(person: Person, client: str, application: str) -> None:
     before = token_get(client)
     sign_in(person, "ann", "/devportal/publisher")
@@ -147,6 +162,7 @@ def publisher_changes_the_plan(person: Person, client: str, application: str) ->
     person.see("No subscription waits")
     person.wait("the larger plan", lambda _: statuses(before, 1) == [200])
     subscriber_is_warned_of_a_smaller_plan(person, application)
+    shared_plan_shows_the_calls_to_other_apis(person)
 
     sign_in(person, "ann", "/devportal/publisher")
     person.click("v1", "a")

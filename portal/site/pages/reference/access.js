@@ -1,7 +1,7 @@
 // The caller's own access, beside each view: the key, the plan, the remaining quota, and the calls of this operation.
 import { el, facts, show } from '../dom.js';
 import { hasPlans, planSummary } from '../plans.js';
-import { quotaDays, quotaView } from '../quota.js';
+import { quotaDays, quotaRowOf, quotaView } from '../quota.js';
 import { withheldView } from '../scopes.js';
 import { get, portal } from '../server.js';
 import { planNews, suspensionNews } from '../upgrade.js';
@@ -37,7 +37,7 @@ async function readAccess(api, id) {
 		subscription,
 		report,
 		row,
-		quotaRow: row === null && days > DAYS ? rowOf(await read(days)) : row,
+		quotaRow: quotaRowOf(row === null && days > DAYS ? await read(days) : report, api),
 	};
 }
 

@@ -200,6 +200,31 @@ static void long_quota_is_mailed_once_at_each_level_of_a_period(void **state)
 	assert_int_equal(compose_quota(s, app, api, 80), 0);
 }
 
+static void a_shared_quota_is_mailed_once_for_all_apis(void **state)
+{
+	static const char plans[] =
+		",'plans':[{'name':'own','limit':{'count':9,'seconds':86400}},{'name':'pro','limit':{'count':9,'seconds':86400,'shared':true}}]";
+	struct scene *s = *state;
+	const char *first, *second;
+
+	portal_prepare(s);
+	first = put_running(s, "Paid", "v1", plans);
+	second = put_running(s, "Paid", "v2", plans);
+	as("pat", ROLE_SUBSCRIBER);
+	for (size_t is_shared = 0; is_shared < 2; is_shared++) {
+		const char *app = application_add(s);
+
+		subscribe(s, app, first, is_shared ? "pro" : "own");
+		subscribe(s, app, second, is_shared ? "pro" : "own");
+		assert_int_equal(compose_quota(s, app, first, 80), 1);
+		assert_int_equal(compose_quota(s, app, second, 80), !is_shared);
+		assert_int_equal(compose_quota(s, app, second, 100), 1);
+		vec_foreach (const struct mail *, m, &mailing.mails)
+			assert_int_equal(strstr(m->body, "across all its APIs") != NULL, is_shared);
+		assert_int_equal(compose_quota(s, app, first, 100), !is_shared);
+	}
+}
+
 static void a_quota_of_cost_is_mailed_with_its_unit(void **state)
 {
 	struct scene *s = *state;
@@ -353,6 +378,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(long_quota_is_mailed_once_at_each_level_of_a_period),
+		SCENE_TEST(a_shared_quota_is_mailed_once_for_all_apis),
 		SCENE_TEST(a_quota_of_cost_is_mailed_with_its_unit),
 		SCENE_TEST(expiry_is_mailed_once_a_week_before),
 		SCENE_TEST(suspension_of_a_team_is_mailed_to_those_who_subscribed),

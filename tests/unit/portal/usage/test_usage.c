@@ -325,6 +325,47 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		s->memory.now_ms / 1000, NULL));
 }
 
+/* Stores a call to an API that has been deleted since. */
+static void shared_store(
+	struct scene *s, const char *gateway, const char *plan, int remaining, int64_t resets_s)
+{
+	const struct vec *lines = lines_of(s, 1, TODAY,
+		arena_printf(s->a,
+			"{" KEY
+			",'count':1,'plan':'%s','planQuota':{'limit':9,'remaining':%d,'resets':%lld,'shared':true},"
+			"'costQuota':{'limit':90,'remaining':%d,'resets':%lld,'shared':true}}",
+			plan, remaining, (long long)resets_s, 10 * remaining, (long long)resets_s));
+	struct usage_line *l = lines->at[0];
+
+	l->api = arena_printf(s->a, "gone%d", remaining);
+	l->gateway = gateway;
+	vec_add(s->a, &s->totals, arena_dup(s->a, total_add(s->a, NULL, lines)));
+}
+
+static void a_shared_quota_is_the_lowest_that_any_api_of_the_namespace_has_reported(void **state)
+{
+	struct scene *s = *state;
+	const int64_t now_s = s->memory.now_ms / 1000;
+	const char *api = put_running(s, "Shop", "v1",
+		",'plans':[{'name':'pro','limit':{'count':9,'cost':90,'seconds':86400,'shared':true}}]");
+	const struct json *quotas;
+
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication','metadata':{'namespace':'wso2','name':'" APPLICATION
+		       "'},"
+		       "'spec':{'name':'till','owner':'ann','subscriptions':[{'id':'s','api':'%s','policy':'pro','status':'UNBLOCKED'}]}}",
+		       api));
+	shared_store(s, "shop/v1", "pro", 7, now_s + 60);
+	shared_store(s, "shop/v2", "pro", 4, now_s + 60);
+	shared_store(s, "shop/v3", "pro", 6, now_s + 60);
+	shared_store(s, "shop/v4", "free", 3, now_s + 60);
+	shared_store(s, "other/v1", "pro", 2, now_s + 60);
+	shared_store(s, "shop/v5", "pro", 1, now_s);
+	quotas = json_path(ask(s, "GET", USAGE, NULL).json, "sharedQuotas", api, "pro", NULL);
+	assert_int_equal(json_get_int(json_get(quotas, "count"), "remaining", 0), 4);
+	assert_int_equal(json_get_int(json_get(quotas, "cost"), "remaining", 0), 40);
+}
+
 static void bills_add(struct scene *s, int64_t position, const char *text)
 {
 	struct vec *lines = lines_of(s, position, TODAY, text);
@@ -446,6 +487,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(operations_name_their_clients_of_30_days),
 		SCENE_TEST(clients_beyond_their_bound_count_for_the_operation),
+		SCENE_TEST(a_shared_quota_is_the_lowest_that_any_api_of_the_namespace_has_reported),
 		SCENE_TEST(consumers_are_billed_apart_from_each_other_and_from_users),
 		SCENE_TEST(the_calls_of_a_consumer_to_an_unknown_api_count_as_a_gap),
 		SCENE_TEST(usage_does_not_name_an_api_that_is_closed_to_the_caller),
