@@ -3,6 +3,9 @@
 # full (manual): it builds and rolls out many gateways, one after the other
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
+# shellcheck source=tests/e2e/portal/rest.sh
+. tests/e2e/portal/rest.sh
+only_locally "it signs in at the portal"
 story "the examples of the README work as printed"
 
 PATH=$(readlink -f "$B/bin"):$PATH
@@ -32,14 +35,31 @@ within 180 "the list of products is public" request 200 shop /api/products
 now "and the rest of the API is not" request 401 shop /api/orders
 
 page=docs/how-to/serve-a-partner.md
-for text in '{name: starter}' '{name: partners}'; do block "$text" | k apply -f - >/dev/null; done
-within 60 "a partner on the plan starter is admitted again" prints 'ratelimit-limit: 1000' runs 'apictl wait'
-now "and is listed as a caller" prints '^acme ' runs 'apictl top'
-block '{name: partners}' | sed 's/plan: starter/plan: business/' | k apply -f - >/dev/null
+month_await
+for text in '{name: free}' '{name: partners}' '{name: catalog-v2}'; do block "$text" | k apply -f - >/dev/null; done
+within 60 "a partner on the plan Free is admitted again" prints 'ratelimit-limit: 1000\s' runs 'apictl wait'
+quietly_within 180 "the second version is ready" ready catalog-v2
+remaining_at() {
+	block 'apictl wait' | sed "s/catalog/$1/" | type_in | grep -oP 'ratelimit-remaining: \K[0-9]+'
+}
+# Twenty calls to the first version must show at the second, beyond those of the attempts.
+counts_together() {
+	sleep 3
+	attempts=$((${attempts:-0} + 1))
+	(($(remaining_at catalog-v2) <= 980 - attempts))
+}
+curl -sk --rate 2/s -o /dev/null -H "api_key: $KEY" "$(k get api catalog -o jsonpath='{.status.url}')/products?n=[1-20]"
+within 60 "both versions count against one quota" counts_together
+block '{name: partners}' | sed 's/plan: free/plan: pro/' | k apply -f - >/dev/null
 within 30 "the larger plan applies" prints 'ratelimit-limit: 100000' runs 'apictl wait'
-k patch security partners --type=merge -p '{"spec": {"consumers": []}}' >/dev/null
+now "the log names the key" prints " $(grep -oE '[0-9a-f]{64}' "$TMP/key" | cut -c1-8)\$" runs 'apictl logs'
+now "a publisher signs in" portal_apictl_login
+usage() { block 'apictl usage' | sed 's/$/ -k/' | type_in; }
+within 60 "the bill has the partner's calls" prints "^acme +consumer +$NS/catalog .* pro " usage
+now "and the partner still calls the first version" prints "^acme +client .* $NS/catalog " usage
+block '{name: partners}' | sed 's/plan: free/&, expires: "2020-12-31"/' | k apply -f - >/dev/null
 within 30 "the key ends with the contract" prints '^HTTP/2 401' runs 'apictl wait'
-k delete api catalog shop >/dev/null
+k delete api catalog catalog-v2 shop >/dev/null
 
 page=README.md
 production=$NS-production

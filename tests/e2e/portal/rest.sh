@@ -14,3 +14,13 @@ portal_login() {
 	rest_token=$(portal /oauth2/token -u "$program" -d grant_type=password -d username=admin --data-urlencode "password=$password" --data-urlencode "scope=$1" |
 		jq -er .access_token)
 }
+
+# Signs apictl in as the administrator. Its commands then need -k.
+portal_apictl_login() {
+	"$B/bin/apictl" add-env -e local --apim "https://$(node_ip 1):32001"
+	kubectl get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d |
+		"$B/bin/apictl" login local -u admin --password-stdin -k
+}
+
+# Waits until the month has more than half an hour left, so that all calls are on one bill.
+month_await() { while [[ $(date -u +%m) != "$(date -ud '+30 minutes' +%m)" ]]; do sleep 10; done; }
