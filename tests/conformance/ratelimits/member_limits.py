@@ -11,7 +11,7 @@ from support.limits import passed
 from support.pod import Pod
 from support.replicas import alone, here, numbers, saturated
 from support.shared import SharedPod
-from support.store import Store
+from support.store import Store, replica_of
 from support.twins import NAMES, document, twins_add
 from support.world import free_port, paused, proc_read, running, wait
 
@@ -20,16 +20,6 @@ LOAD_TIMEOUT_S = 5
 
 def quota(count):
     return {"api": {"rateLimits": ["quota"]}, "policies": edits.quota(count)}
-
-
-def replica_of(name, store, address="127.0.0.1", port=None):
-    """Returns the variables that api-svc gives to the pods of this API or SharedGateway."""
-    return store.environment | {
-        "GATEWAY_REPLICAS": f"{name}.mgw-replicas",
-        "GATEWAY_BIND": address,
-        "GATEWAY_REPLICAS_ADDRESS": address,
-        "GATEWAY_REPLICAS_PORT": str(port or free_port()),
-    }
 
 
 def replicas_start(world, store, count):

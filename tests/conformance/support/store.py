@@ -8,7 +8,7 @@ import os
 
 from support.bus import Bus, Client
 from support.replicas import numbers
-from support.world import PATIENCE
+from support.world import PATIENCE, free_port
 
 RECORD_BYTES = 34
 
@@ -72,3 +72,13 @@ class Store(Bus):
             for i in range(4, len(batch), RECORD_BYTES)
         }
         return sum(totals.values())
+
+
+def replica_of(name, store, address="127.0.0.1", port=None):
+    """Returns the variables that api-svc gives to the pods of this API or SharedGateway."""
+    return store.environment | {
+        "GATEWAY_REPLICAS": f"{name}.mgw-replicas",
+        "GATEWAY_BIND": address,
+        "GATEWAY_REPLICAS_ADDRESS": address,
+        "GATEWAY_REPLICAS_PORT": str(port or free_port()),
+    }

@@ -9,7 +9,7 @@ enum {
 	PODS = FLEET_GATEWAYS * FLEET_REPLICAS,
 	QUOTA_FAULT = 900804,
 	BURST_FAULT = 900807,
-	SEEDS = 60,
+	SEEDS = 200,
 	STEPS = 60,
 };
 
@@ -177,6 +177,7 @@ static void a_burst_counts_in_each_api_and_shows_only_in_its_refusal(void **stat
 
 struct history {
 	uint64_t random;
+	bool has_failures;
 	int64_t count;
 	int64_t admitted[FLEET_GATEWAYS];
 	int64_t ended[FAILS_IN_BACKEND + 1];
@@ -188,16 +189,26 @@ static size_t below(struct history *h, size_t n)
 	return (size_t)(h->random >> 33) % n;
 }
 
-/* Returns the calls that count against the quota, by the rule in the manual. */
-static int64_t history_used(const struct history *h)
+/* Returns the quota with the calls that are given back, by the rule in the manual. */
+static int64_t history_limit(const struct history *h)
 {
-	return h->ended[ENDS_WELL] + MAX(h->ended[FAILS_IN_BACKEND] - h->count, 0);
+	return h->count + h->ended[FAILS_IN_GATEWAY] + MIN(h->ended[FAILS_IN_BACKEND], h->count);
+}
+
+static int64_t history_rest(const struct history *h)
+{
+	int64_t rest = history_limit(h);
+
+	for (size_t i = 0; i < FLEET_GATEWAYS; i++)
+		rest -= h->admitted[i];
+	return MAX(rest, 0);
 }
 
 static void history_step(struct history *h)
 {
 	const size_t what = below(h, 20), pod = below(h, PODS);
-	const enum ending ending = below(h, 2) == 0 ? ENDS_WELL : (enum ending)below(h, 3);
+	const enum ending ending =
+		h->has_failures && below(h, 2) == 0 ? (enum ending)below(h, 3) : ENDS_WELL;
 
 	if (what == 0) {
 		fleet_roll(pod % FLEET_GATEWAYS);
@@ -207,29 +218,31 @@ static void history_step(struct history *h)
 		fleet_pass_time((int64_t)below(h, 5000));
 	} else if (call(pod, &acme, ending).fault_code == 0) {
 		h->ended[ending]++;
-		h->admitted[pod % FLEET_GATEWAYS] += ending == ENDS_WELL;
+		h->admitted[pod % FLEET_GATEWAYS]++;
 	}
 }
 
 static void after_any_history_exactly_the_rest_of_the_quota_is_admitted(void **state UNUSED)
 {
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-		struct history h = { .random = seed * 7919 };
+		struct history h = { .random = seed * 7919, .has_failures = seed % 5 != 0 };
 
 		net_begin_again();
 		h.count = 1 + (int64_t)below(&h, 40);
 		plans_start(h.count);
+		net.chance = seed % 2 == 0 ? seed : 0; /* datagrams are lost, repeated and late */
 		for (int i = 0; i < STEPS; i++)
 			history_step(&h);
+		net.chance = 0;
 		for (size_t i = 0; i < FLEET_GATEWAYS; i++)
-			if (h.admitted[i] > h.count)
+			if (h.admitted[i] > history_limit(&h))
 				fail_msg("seed %d: gateway %zu admitted more than the quota",
 					(int)seed, i);
 		fleet_set_bus(true);
 		fleet_pass_time(FLEET_LEARN_MS);
 		if (seed % 3 == 0)
 			fleet_restart();
-		const int64_t rest = MAX(h.count - history_used(&h), 0);
+		const int64_t rest = history_rest(&h);
 		const int64_t first = calls_admit(&acme, (size_t)rest, ENDS_WELL, 0);
 
 		fleet_pass_time(FLEET_LEARN_MS);

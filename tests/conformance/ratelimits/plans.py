@@ -1,0 +1,212 @@
+"""A plan's quota across gateways, its burst, and the calls that it gets back."""
+
+import itertools
+import json
+import signal
+
+import pytest
+
+from support.bus import Bus
+from support.calls import bearer, call, head_of
+from support.consumers import consumer, consumers
+from support.pod import Pod, jwt
+from support.route_lists import STUB
+from support.scripted import PROTOCOLS, ScriptedBackend, script
+from support.shared import SharedPod
+from support.store import Store, replica_of
+from support.traffic import daily, url
+from support.usage import collect, lines, number, usage_enable
+from support.world import CLAIMS, free_port, running, wait
+
+MARKERS = [f"marker-{i}" for i in range(4)]
+CUSTOMERS = consumers(*(consumer(name, name, plan="free") for name in ["acme", "bolt", "cato", "dune", *MARKERS]))
+LONG_BURST = {"timeUnit": "min", "unitTime": 59}  # its window begins with the first call, and outlasts a test
+
+
+def stage(world, name, plan, **fields):
+    return {
+        "version": 10,
+        "securities": [{"name": "customers", "type": "apikey", "consumers": True}],
+        "policies": {"subscriptionPolicies": [{"free": plan}], "resourcePolicies": [{"large": daily(10**6)}]},
+        "api": {
+            "basePath": f"/{name}",
+            "security": ["customers"],
+            "backends": [{"url": url(world.backend.port)}],
+            "routes": [{"path": "/*"}],
+        }
+        | fields,
+    }
+
+
+def dedicated(world, conf, **environment):
+    pod = Pod(world, STUB, conf, **environment)
+    (pod.gateway.credentials / "customers.json").write_text(CUSTOMERS)
+    return pod
+
+
+def shared(world, confs, **environment):
+    pod = SharedPod(world, GATEWAY_CLIENT_BUDGET="0", **environment)
+    for name, conf in confs.items():
+        pod.add(name, STUB, conf, credentials={"customers": CUSTOMERS})
+    return pod
+
+
+def remaining(gateway, path, key="acme"):
+    """Makes a call, and returns its status and the calls that remain."""
+    response = call(gateway, f"{path}/x", {"api_key": key})
+    return response.status, int(response.headers["RateLimit-Remaining"])
+
+
+def statuses(gateway, path, key, n, body=None):
+    return [call(gateway, path, {"api_key": key}, "POST" if body else "GET", body).status for _ in range(n)]
+
+
+def stored_counters(gateway):
+    members = gateway.metric("gateway_quota_store_up")
+    return members and gateway.metric("gateway_quota_shared_counters") / members
+
+
+@pytest.mark.story
+def one_quota_spans_dedicated_and_shared_gateways(world, _):
+    free = daily(5, countTogether=True, cost={"limit": 100})
+    with running(Store(world).start()) as store:
+        # This API also has a log of its own, and measures cost.
+        conf = stage(world, "v1", free, rateLimits=["large"], cost={"header": "X-Cost"})
+        v1 = dedicated(world, conf, **replica_of("v1", store)).gateway.start()
+        v2 = dedicated(world, stage(world, "v2", free), **replica_of("v2", store)).gateway.start()
+        pod = shared(world, {name: stage(world, name, free) for name in ("a", "b")}, **replica_of("team", store))
+        team = pod.gateway.start()
+        assert [remaining(team, path) for path in ("/a", "/b", "/a")] == [(200, 4), (200, 3), (200, 2)]
+        pod.delete("a")
+        wait("the counter in the idle gateways", lambda: stored_counters(v1) == stored_counters(v2) == 1)
+        wait("all calls in the store", lambda: store.calls() == 3)
+        assert remaining(team, "/b", "bolt") == (200, 4)
+        wait("the later counter", lambda: stored_counters(v1) == 2)
+        assert [remaining(v1, "/v1") for _ in range(3)] == [(200, 1), (200, 0), (429, 0)]
+        for gateway in (v1, v2, team):
+            gateway.stop(signal.SIGTERM)
+        v2.start()
+        wait("the stored counters", lambda: stored_counters(v2) == 2)
+        assert [remaining(v2, "/v2", key) for key in ("acme", "bolt")] == [(429, 0), (200, 3)]
+        return v2
+
+
+@pytest.mark.story
+def gateways_add_up_calls_and_refunds_after_an_outage_of_the_bus(world, _):  # full (wide): it takes long
+    free = daily(6, countTogether=True)
+    routes = [{"path": "/closed/*", "respond": {"status": 503}}, {"path": "/*"}]
+    with running(Store(world).start()) as store:
+        pods = [dedicated(world, stage(world, "v", free, routes=routes), **replica_of(name, store)) for name in "xy"]
+        x, y = (pod.gateway.start() for pod in pods)
+        markers = itertools.count()
+
+        def y_learns(records):
+            """Waits until y has read a counter that x writes after so many calls and refunds."""
+            wait("the calls in the store", lambda: store.calls() == records)
+            n = next(markers)
+            assert remaining(x, "/v", MARKERS[n])[0] == 200
+            wait("the marker's counter", lambda: stored_counters(y) == 2 + n)
+
+        wait("the store", lambda: x.metric("gateway_quota_store_up") and y.metric("gateway_quota_store_up"))
+        store.stop()
+        assert [remaining(g, "/v") for g in (x, y, x, y)] == [(200, 5), (200, 5), (200, 4), (200, 4)]
+        assert statuses(x, "/v/closed/x", "acme", 9) == 9 * [503]
+        wait("the metric of the outage", lambda: y.metric("gateway_quota_store_up") == 0)
+        store.start()
+        y_learns(4 + 2 * 9)
+        assert remaining(y, "/v") == (200, 1)
+        # A second log replaces the connection, which must go on watching the first.
+        pods[1].edit(**stage(world, "v", free, rateLimits=["large"]))
+        wait("the second log", lambda: y.metric("gateway_quota_store_up"))
+        assert remaining(x, "/v")[0] == 200
+        y_learns(6 + 2 * 9 + 1)
+        assert remaining(y, "/v") == (429, 0)
+        x.stop()
+        return y
+
+
+@pytest.mark.story
+def a_gateway_whose_callers_have_no_plans_ignores_the_shared_log(world, _):
+    conf = stage(world, "v1", daily(5, countTogether=True)) | {"securities": [{"name": "customers", "type": "basic"}]}
+    with running(Store(world).start()) as store:
+        gateway = Pod(world, STUB, conf, **replica_of("v1", store)).gateway.start()
+        assert gateway.metric("gateway_quota_store_up") and not store.gateways()
+        return gateway
+
+
+@pytest.mark.story
+def members_share_the_plan_of_an_application_without_a_store(world, _):
+    def token(application, user, tier="free"):
+        apis = [{"name": "shop", "version": "v1", "subscriptionTier": tier}]
+        return bearer(world, CLAIMS["iss"], aud=CLAIMS["aud"], sub=user, application={"id": application}, subscribedAPIs=apis)
+
+    free = daily(3, countTogether=True)
+    login = jwt({"keys": [{"pem": world.tokens.pem}]})
+    confs = {name: stage(world, name, free, security=[login["name"]]) | {"securities": [login]} for name in "ab"}
+    with running(Bus(world.folder).start()) as bus:
+        observer = bus.observe("evt.usage.>")
+        gateway = usage_enable(world, shared(world, confs).gateway, bus).start()
+        found = [call(gateway, f"/{name}/x", token(1, user)).status for user in ("alice", "bob") for name in "ab"]
+        assert found + [call(gateway, "/a/x", token(2, "alice")).status] == [200, 200, 200, 429, 200]
+        usage = lines(collect(observer, lambda events: number(events) == 5))
+        assert all(line["planQuota"]["shared"] is True and line["planQuota"]["limit"] == 3 for line in usage)
+        return gateway
+
+
+@pytest.mark.story(variants=PROTOCOLS)
+def only_the_refusal_of_a_burst_shows_it(world, _, protocol):
+    plan = daily(100, burst=LONG_BURST | {"limit": 2}, stopOnQuota=False)
+    gateway = shared(world, {name: stage(world, name, plan | {"countTogether": True}) for name in "ab"}).gateway.start()
+    found = [head_of(gateway, protocol, f"/{name}/x", "-H", "api_key: acme") for name in "aaab"]
+    assert [(status, h["RateLimit-Limit"], h["RateLimit-Remaining"]) for status, h in found] == [
+        (200, "100", "99"),
+        (200, "100", "98"),
+        (429, "2", "0"),
+        (200, "100", "97"),
+    ]
+    assert 0 < int(found[2][1]["Retry-After"]) <= 59 * 60
+    body = json.loads(call(gateway, "/a/x", {"api_key": "acme"}).body)
+    assert body["code"] == 900807 and "too fast" in body["detail"]
+    assert statuses(gateway, "/a/x", "bolt", 3) == [200, 200, 429]
+    return gateway
+
+
+@pytest.mark.story(variants=PROTOCOLS)
+def a_5xx_is_given_back_up_to_the_plan_if_the_backend_got_it(world, _, protocol):
+    with running(ScriptedBackend()) as backend:
+        routes = [{"path": "/down/*", "backends": [{"url": url(free_port())}]}, {"path": "/*"}]
+        conf = stage(world, "v", daily(2), backends=[{"url": backend.url}], routes=routes)
+        gateway = dedicated(world, conf).gateway.start()
+
+        def send(key, path, *codes):
+            found = [
+                head_of(gateway, protocol, f"/v/{path}", "-H", f"api_key: {key}", "-d", script("{}", status=code))
+                for code in codes
+            ]
+            assert all(headers["RateLimit-Limit"] == "2" for _, headers in found)
+            return [(status, int(headers["RateLimit-Remaining"])) for status, headers in found]
+
+        assert send("acme", "down/x", *5 * [200]) == 5 * [(502, 2)]
+        assert send("acme", "x", 404, 200, 200) == [(404, 1), (200, 0), (429, 0)]
+        assert send("bolt", "x", *5 * [503]) == [(503, 2), (503, 2), (503, 1), (503, 0), (429, 0)]
+        assert send("cato", "x", *5 * [None]) == [(502, 2), (502, 2), (502, 1), (502, 0), (429, 0)]
+        return gateway
+
+
+@pytest.mark.story
+def only_the_final_status_of_a_call_decides_its_refund(world, _):
+    hook = "response.status = response.status == 200 and 500 or 200"
+    document = STUB | {"x-apim-stub": False, "paths": {"/swapped": {"post": {"x-apim-response-hook": hook}}}}
+    with running(ScriptedBackend()) as backend:
+        conf = stage(world, "v", daily(2), backends=[{"url": backend.url}], routes=[{"path": "/plain/*"}])
+        pod = Pod(world, document, conf, GATEWAY_WORKERS="1")
+        (pod.gateway.credentials / "customers.json").write_text(CUSTOMERS)
+        gateway = pod.gateway.start()
+        assert statuses(gateway, "/v/swapped", "acme", 3, script("{}", status=500)) == [200, 200, 429]
+        assert statuses(gateway, "/v/swapped", "bolt", 5, script("{}")) == 4 * [500] + [429]
+        assert statuses(gateway, "/v/plain/x", "cato", 5, script("{}", status=500)) == 4 * [500] + [429]
+        gateway.stop()
+    gateway = dedicated(world, stage(world, "v", daily(2), retries=1, retryOn=[503])).gateway.start()
+    world.backend.told[:] = [503]
+    assert statuses(gateway, "/v/x", "acme", 3) == [200, 200, 429]
+    return gateway
