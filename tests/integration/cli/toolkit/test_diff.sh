@@ -246,6 +246,39 @@ s/min}/min, countTogether: false}/|
 END
 }
 
+test_a_plan_with_a_lower_burst_or_one_counter_is_reported() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >old.yaml <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: shop}
+spec: {backends: [{url: "http://shop"}], routes: [{path: /*, open: true}]}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: unauthenticated}
+spec: {type: subscription, requestCount: {limit: 900}, timeUnit: hour, burst: {limit: 5, timeUnit: sec}}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: pro}
+spec: {type: subscription, requestCount: {limit: 1000}, timeUnit: month, burst: {limit: 20, timeUnit: sec}}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: free}
+spec: {type: subscription, requestCount: {limit: 5}, timeUnit: day}
+END
+	apictl explain -f old.yaml GET /x | grep '900 an hour and 5 a second'
+	edits_have_codes <<'END'
+s/limit: 20,/limit: 10,/|LimitLowered
+s/limit: 20,/limit: 30,/|
+s/, burst: {limit: 20, timeUnit: sec}//|
+s/day}/day, burst: {limit: 1, timeUnit: sec}}/|LimitLowered
+s/day}/day, countTogether: true}/|LimitLowered
+END
+}
+
 test_the_guide_for_leaks_lets_only_a_locked_out_caller_pass() {
 	local command
 	command=$(grep '^apictl diff' "$leak_guide")

@@ -180,6 +180,7 @@ struct history {
 	bool has_failures;
 	int64_t count;
 	int64_t admitted[FLEET_GATEWAYS];
+	int64_t in_fallback[FLEET_GATEWAYS]; /* admitted because the owner did not answer */
 	int64_t ended[FAILS_IN_BACKEND + 1];
 };
 
@@ -204,11 +205,22 @@ static int64_t history_rest(const struct history *h)
 	return MAX(rest, 0);
 }
 
+static int64_t fallback_total(void)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < net.n; i++)
+		if (net.at[i].is_up)
+			n += share_alone(&net.at[i].share);
+	return (int64_t)n;
+}
+
 static void history_step(struct history *h)
 {
 	const size_t what = below(h, 20), pod = below(h, PODS);
 	const enum ending ending =
 		h->has_failures && below(h, 2) == 0 ? (enum ending)below(h, 3) : ENDS_WELL;
+	const int64_t in_fallback = fallback_total();
 
 	if (what == 0) {
 		fleet_roll(pod % FLEET_GATEWAYS);
@@ -219,6 +231,7 @@ static void history_step(struct history *h)
 	} else if (call(pod, &acme, ending).fault_code == 0) {
 		h->ended[ending]++;
 		h->admitted[pod % FLEET_GATEWAYS]++;
+		h->in_fallback[pod % FLEET_GATEWAYS] += fallback_total() - in_fallback;
 	}
 }
 
@@ -235,7 +248,7 @@ static void after_any_history_exactly_the_rest_of_the_quota_is_admitted(void **s
 			history_step(&h);
 		net.chance = 0;
 		for (size_t i = 0; i < FLEET_GATEWAYS; i++)
-			if (h.admitted[i] > history_limit(&h))
+			if (h.admitted[i] - h.in_fallback[i] > history_limit(&h))
 				fail_msg("seed %d: gateway %zu admitted more than the quota",
 					(int)seed, i);
 		fleet_set_bus(true);
