@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
 
 #include "gateway/usage/quota/ledger.h"
 #include "lib/base/arena.h"
@@ -11,7 +13,9 @@
 #include "lib/bus/store.h"
 
 enum {
-	MAX_CONFLICTS = 64, /* per exchange */
+	MAX_CONFLICTS = 16, /* per exchange */
+	FIRST_BACKOFF_MS = 16,
+	MAX_BACKOFF_MS = 400,
 	WARNING_INTERVAL_S = 60,
 };
 
@@ -151,6 +155,16 @@ static bool log_write(struct quota_exchange *x, struct bus *bus, struct err *err
 	return true;
 }
 
+/* Exponential backoff with full jitter. Every pod receives even a refused batch, so pods that retry
+ * at once would keep the bus busy with little but conflicts. */
+static void conflict_wait(int conflicts)
+{
+	const struct clock_ops clock = clock_real();
+	const uint64_t longest_ms = MIN((uint64_t)FIRST_BACKOFF_MS << conflicts, MAX_BACKOFF_MS);
+
+	(void)usleep((useconds_t)(clock.random(clock.self) % (longest_ms * 1000)));
+}
+
 bool quota_exchange_run(struct quota_exchange *x, struct bus *bus, struct err *err)
 {
 	ledger_rewind(x->ledger);
@@ -161,6 +175,7 @@ bool quota_exchange_run(struct quota_exchange *x, struct bus *bus, struct err *e
 			return true;
 		if (err->code != ERR_CONFLICT)
 			return false;
+		conflict_wait(conflicts);
 	}
 	return false;
 }
@@ -205,6 +220,6 @@ void quota_exchange_finish(struct quota_exchange *x, const struct err *failure)
 	outcome_log(x, failure);
 	if (!failure)
 		x->n_due--;
-	else if (!is_bus_full)
+	else if (!is_bus_full && failure->code != ERR_CONFLICT)
 		x->session = 0; /* the state of the log is unknown, so read all of it again */
 }
