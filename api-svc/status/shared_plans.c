@@ -17,7 +17,7 @@
 #define GATEWAY_PODS LABEL_REPLICA "=true"
 
 enum {
-	/* The size that bench/bus/plans.sh measures. The bus's traffic grows with the square of the
+	/* The size that bench/bus/run.sh measures. The bus's traffic grows with the square of the
 	 * pods. */
 	MAX_PODS = 20,
 	MAX_COUNTERS = 10000,

@@ -1,7 +1,8 @@
-/* gateway FOLDER NAMESPACE API COUNTERS: what the bus sees of a gateway, without nginx.
+/* gateway FOLDER NAMESPACE API COUNTERS RATE: what the bus sees of a gateway, without nginx.
  *
- * It fills the counters, and then counts a call a second. The gateway's own code stores them, and
- * publishes usage on a second connection. SIGUSR1 ends the calls, and prints their number.
+ * It fills the counters, and then counts RATE calls a second. The gateway's own code stores them,
+ * and publishes usage on a second connection. SIGUSR1 ends the calls, and prints their number. The
+ * next SIGUSR1 prints the calls of all pods that this one knows.
  */
 #include <signal.h>
 #include <stdio.h>
@@ -51,6 +52,18 @@ static void call_count(struct counter_memory *m, uint64_t caller)
 	counter_memory_unlock(m);
 }
 
+static int64_t calls_known(struct counter_memory *m)
+{
+	struct window_table *t = counter_memory_table(m);
+	int64_t n = 0;
+
+	counter_memory_lock(m);
+	for (size_t i = 0; i < window_entries_used(t); i++)
+		n += window_at(t, i)->count + window_others(window_at(t, i), WINDOW_CALLS);
+	counter_memory_unlock(m);
+	return n;
+}
+
 static void usage_publish(struct bus *b, const char *ns, const char *api, size_t serial)
 {
 	static const char data[USAGE_BYTES];
@@ -83,7 +96,8 @@ int main(int argc, char **argv)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct clock_ops clock = clock_real();
-	const size_t counters = argc == 5 ? strtoul(argv[4], NULL, 10) : 0;
+	const size_t counters = argc == 6 ? strtoul(argv[4], NULL, 10) : 0;
+	const size_t rate = argc == 6 ? strtoul(argv[5], NULL, 10) : 0;
 	struct counter_memory *m = memory_new(a, 2 * counters);
 	size_t calls = 0;
 	struct bus *usage;
@@ -102,11 +116,15 @@ int main(int argc, char **argv)
 		getenv("GATEWAY_QUOTAS_URL"), arena_printf(a, "%s/gateway", argv[1]), NULL, &err);
 	if (!usage)
 		return EXIT_FAILURE;
-	while (sigtimedwait(&end, NULL, &(struct timespec){ .tv_sec = 1 }) < 0) {
-		call_count(m, clock.random(clock.self) % counters);
-		if (++calls % USAGE_EVERY_S == 0)
+	for (size_t seconds = 1; sigtimedwait(&end, NULL, &(struct timespec){ .tv_sec = 1 }) < 0;
+		seconds++) {
+		for (size_t i = 0; i < rate; i++, calls++)
+			call_count(m, clock.random(clock.self) % counters);
+		if (seconds % USAGE_EVERY_S == 0)
 			usage_publish(usage, argv[2], argv[3], calls);
 	}
 	(void)dprintf(STDOUT_FILENO, "%zu\n", calls);
+	(void)sigwaitinfo(&end, NULL);
+	(void)dprintf(STDOUT_FILENO, "%lld\n", (long long)calls_known(m));
 	return pause();
 }

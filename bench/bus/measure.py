@@ -18,6 +18,7 @@ import fill
 clients: Any = importlib.import_module("clients")  # of the fleet's test, without annotations
 TMP = pathlib.Path(sys.argv[1])
 PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS, LIMIT_MIB = map(int, sys.argv[2:])
+PLAN_RATE = int(os.environ.get("PLAN_RATE") or 0)
 PROGRAM = "build/release/bench/bus-gateway"
 STARTS_PER_S = 10
 SETTLE_S = 10
@@ -45,7 +46,7 @@ def start(i: int) -> subprocess.Popen[bytes]:
         return subprocess.Popen(
             [
                 "nice",
-                "-19",
+                "-0" if PLAN_RATE else "-19",  # the time in which pods learn of a plan's calls is measured
                 "setpriv",
                 "--pdeathsig",
                 "KILL",
@@ -54,10 +55,11 @@ def start(i: int) -> subprocess.Popen[bytes]:
                 f"team-{i % NAMESPACES}",
                 f"api-{i}",
                 str(COUNTERS),
+                str(PLAN_RATE or 1),
             ],
             env={
                 "GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}",
-                "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas",
+                "GATEWAY_REPLICAS": "mgw-plans" if PLAN_RATE else f"api-{i}.mgw-replicas",
                 "SSL_CERT_FILE": os.devnull,
             },
             stdout=subprocess.PIPE,
@@ -114,19 +116,30 @@ def disk_mib(folder: str) -> int:
     return sum(file.stat().st_size for file in TMP.glob(f"bus/jetstream/{folder}/**/*.blk")) >> 20
 
 
+def numbers_ask(gateways: list[subprocess.Popen[bytes]]) -> list[int]:
+    """Returns the next number that each gateway prints."""
+    for gateway in gateways:
+        gateway.send_signal(signal.SIGUSR1)
+    return [int(gateway.stdout.readline()) for gateway in gateways if gateway.stdout]
+
+
+def stored_calls() -> int:
+    return sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
+
+
 def main() -> str | None:
     gateways = [start(i) for i in range(GATEWAYS)]
     before, start_s = {pid: cpu_s(pid) for pid in (SERVER, SIDECAR)}, time.monotonic()
     reports_read()
     seconds = time.monotonic() - start_s
     usage = [f"{memory_mib(pid, 'VmHWM')} MiB, {1000 * (cpu_s(pid) - s) / seconds:.0f}m" for pid, s in before.items()]
-    for gateway in gateways:
-        gateway.send_signal(signal.SIGUSR1)
-    calls = sum(int(gateway.stdout.readline()) for gateway in gateways if gateway.stdout)
+    calls = sum(numbers_ask(gateways))
     time.sleep(SETTLE_S)
+    known = numbers_ask(gateways)
     for gateway in gateways:
         gateway.kill()
-    stored = sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
+    # A plan's calls must have reached every pod, which they do only through the store.
+    stored = max(known, key=lambda n: abs(n - calls)) if PLAN_RATE else stored_calls()
     disk = disk_mib("QUOTAS")
     failures = (TMP / "gateways.log").read_text().count("cannot store")
     print(
@@ -154,7 +167,7 @@ def main() -> str | None:
     )
     if memory_mib(SERVER, "VmHWM") > LIMIT_MIB:
         return f"NATS exceeded its limit of {LIMIT_MIB} MiB"
-    return None if calls == stored else f"the gateways counted {calls} calls, but the bus has {stored}"
+    return None if calls == stored else f"the gateways counted {calls} calls, but only {stored} have arrived"
 
 
 if __name__ == "__main__":

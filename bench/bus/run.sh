@@ -2,6 +2,7 @@
 # run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: measures the shipped bus with full streams, a real portal and simulated gateways.
 # Prints the figures for docs/how-to/scale-the-operator.md. Fails if the bus loses calls or exceeds LIMIT_MIB, by default its shipped limit.
 # It also fails if the idle bus exceeds its memory request. BUS_VOLUME_GIB=2 doubles the streams.
+# With PLAN_RATE=N, all gateways share the counters of one namespace's plans, and each counts N calls a second.
 set -euo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../../tests/integration/support/shell.sh"
@@ -12,7 +13,7 @@ set -euo pipefail
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
 gateways=${1:?how many gateways}
-namespaces=$((gateways * 2 / 3))
+namespaces=$((${PLAN_RATE:-0} > 0 ? 1 : gateways * 2 / 3))
 export PYTHONPATH=tests/e2e/fleet:tests/integration/portal PYTHONDONTWRITEBYTECODE=1 BUS_VOLUME_GIB=${BUS_VOLUME_GIB:-1}
 export APPLICATION=0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa # whose key is in the usage events of bills.py
 
