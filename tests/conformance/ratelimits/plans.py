@@ -1,5 +1,7 @@
 """A plan's quota across gateways, its burst, and the calls that it gets back."""
 
+import collections
+import concurrent.futures
 import itertools
 import json
 import signal
@@ -138,7 +140,9 @@ def a_gateway_whose_callers_have_no_plans_ignores_the_shared_log(world, _):
 def members_share_the_plan_of_an_application_without_a_store(world, _):
     def token(application, user, tier="free"):
         apis = [{"name": "shop", "version": "v1", "subscriptionTier": tier}]
-        return bearer(world, CLAIMS["iss"], aud=CLAIMS["aud"], sub=user, application={"id": application}, subscribedAPIs=apis)
+        return bearer(
+            world, CLAIMS["iss"], aud=CLAIMS["aud"], sub=user, application={"id": application}, subscribedAPIs=apis
+        )
 
     free = daily(3, countTogether=True)
     login = jwt({"keys": [{"pem": world.tokens.pem}]})
@@ -151,6 +155,25 @@ def members_share_the_plan_of_an_application_without_a_store(world, _):
         usage = lines(collect(observer, lambda events: number(events) == 5))
         assert all(line["planQuota"]["shared"] is True and line["planQuota"]["limit"] == 3 for line in usage)
         return gateway
+
+
+@pytest.mark.story
+def concurrent_calls_to_two_members_get_exactly_the_quota_despite_failures(world, _):
+    routes = [{"path": "/closed/*", "respond": {"status": 503}}, {"path": "/*"}]
+    confs = {name: stage(world, name, daily(300, countTogether=True), routes=routes) for name in "ab"}
+    gateway = shared(world, confs, GATEWAY_WORKERS="2").gateway.start()
+
+    def send(name):
+        return [
+            status for path in 100 * ["closed/x", "x"] for status in statuses(gateway, f"/{name}/{path}", "acme", 1)
+        ]
+
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        found = collections.Counter(itertools.chain(*pool.map(send, "abab")))
+    # A call that is about to fail holds its part of the quota for a moment, so a few calls may remain.
+    found.update(statuses(gateway, "/a/x", "acme", 5))
+    assert found[200] == 300, found
+    return gateway
 
 
 @pytest.mark.story(variants=PROTOCOLS)
