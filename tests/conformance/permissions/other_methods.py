@@ -140,7 +140,12 @@ def other_methods_count_as_writes(world, _):
 
     gateway, edit = serve(world, False)
     with running(Backend()) as backend:
-        settings = {"backends": [{"url": url(backend.port)}], "retries": 1, "retryOn": [503], "responseCache": {"maxSeconds": 600}}
+        settings = {
+            "backends": [{"url": url(backend.port)}],
+            "retries": 1,
+            "retryOn": [503],
+            "responseCache": {"maxSeconds": 600},
+        }
         edit(ALL, route("/listed/*", "MOVE", **OPEN), **settings)
         assert [arrivals(method, "/files/special/close") for method in ("PUT", "PUSH", "MOVE")] == [2, 1, 1]
         page = say("a", "Cache-Control:max-age=600")

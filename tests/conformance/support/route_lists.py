@@ -22,7 +22,19 @@ import yaml
 from support.backend import Backend
 from support.calls import bearer
 from support.pod import Pod
-from support.route_model import ANYWHERE, BANNED, GONE, LOCAL, OFFICE, OTHER_METHODS, VALUES, Model, extent, is_below, split
+from support.route_model import (
+    ANYWHERE,
+    BANNED,
+    GONE,
+    LOCAL,
+    OFFICE,
+    OTHER_METHODS,
+    VALUES,
+    Model,
+    extent,
+    is_below,
+    split,
+)
 from support.route_spellings import RESTS, decoded, needs_wildcard, readings, spelling_make
 from support.traffic import url
 from support.world import PATIENCE, running
