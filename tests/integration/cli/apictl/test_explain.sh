@@ -148,6 +148,16 @@ test_missing_objects_are_notes_and_wrong_input_is_an_error() {
 	says 'expected text or json' of_files -o yaml
 }
 
+test_other_methods_are_explained_by_their_route() {
+	routed() {
+		explain -f - "$@" <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: calendar}, spec: {backends: [url: "http://dav"],
+  routes: [{path: /*, open: true}, {path: /*, methods: [PROPFIND], open: true}, {path: /admin/*}]}}'
+	}
+	says 'route | PROPFIND /* | spec.routes[1]' routed PROPFIND /a
+	says 'route | /admin/* | spec.routes[2]' routed MOVE /admin/a
+	says 'OPTIONS, PROPFIND; to forward this method, list it' routed MOVE /a
+}
+
 test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
 	status() { k patch api orders --subresource=status --type=merge -p "status: $1"; }
 	k create namespace wso2-system
