@@ -205,23 +205,23 @@ static void a_shared_quota_is_mailed_once_for_all_apis(void **state)
 	static const char plans[] =
 		",'plans':[{'name':'own','limit':{'count':9,'seconds':86400}},{'name':'pro','limit':{'count':9,'seconds':86400,'shared':true}}]";
 	struct scene *s = *state;
-	const char *first, *second;
+	const char *old_api, *new_api;
 
 	portal_prepare(s);
-	first = put_running(s, "Paid", "v1", plans);
-	second = put_running(s, "Paid", "v2", plans);
+	old_api = put_running(s, "Paid", "v1", plans);
+	new_api = put_running(s, "Paid", "v2", plans);
 	as("pat", ROLE_SUBSCRIBER);
 	for (size_t is_shared = 0; is_shared < 2; is_shared++) {
-		const char *app = application_add(s);
+		const char *application = application_add(s);
 
-		subscribe(s, app, first, is_shared ? "pro" : "own");
-		subscribe(s, app, second, is_shared ? "pro" : "own");
-		assert_int_equal(compose_quota(s, app, first, 80), 1);
-		assert_int_equal(compose_quota(s, app, second, 80), !is_shared);
-		assert_int_equal(compose_quota(s, app, second, 100), 1);
+		subscribe(s, application, old_api, is_shared ? "pro" : "own");
+		subscribe(s, application, new_api, is_shared ? "pro" : "own");
+		assert_int_equal(compose_quota(s, application, old_api, 80), 1);
+		assert_int_equal(compose_quota(s, application, new_api, 80), !is_shared);
+		assert_int_equal(compose_quota(s, application, new_api, 100), 1);
 		vec_foreach (const struct mail *, m, &mailing.mails)
 			assert_int_equal(strstr(m->body, "across all its APIs") != NULL, is_shared);
-		assert_int_equal(compose_quota(s, app, first, 100), !is_shared);
+		assert_int_equal(compose_quota(s, application, old_api, 100), !is_shared);
 	}
 }
 
