@@ -10,34 +10,8 @@ export no_proxy='*' NO_PROXY='*'
 
 # block N: prints the page's YAML block with that number.
 block() { awk -v n="$1" '/^```/ { on = /yaml/ && ++i == n; next } on' docs/how-to/put-an-application-online.md; }
-in_background() { # NAME COMMAND…
-	"${@:2}" >"$TMP/$1.log" 2>&1 &
-	afterwards "kill $!"
-}
-
-# ---- a DNS server, an ACME server that accepts no earlier proof, and cert-manager ----
-
-dns=127.0.0.1:$(free_port) records=127.0.0.1:$(free_port) acme=127.0.0.1:$(free_port) roots=127.0.0.1:$(free_port)
-in_background dns build/tools/pebble/bin/pebble-challtestsrv -dns01 "$dns" -management "$records" \
-	-defaultIPv4 '' -defaultIPv6 '' -http01 '' -https01 '' -tlsalpn01 ''
-openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=pebble -addext subjectAltName=IP:127.0.0.1 \
-	-keyout "$TMP/pebble.key" -out "$TMP/pebble.crt" 2>/dev/null
-cat >"$TMP/pebble.json" <<END
-{"pebble": {"listenAddress": "$acme", "managementListenAddress": "$roots", "httpPort": 80, "tlsPort": 443,
-  "certificate": "$TMP/pebble.crt", "privateKey": "$TMP/pebble.key"}}
-END
-in_background pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_AUTHZREUSE=0 PEBBLE_WFE_NONCEREJECT=0 \
-	build/tools/pebble/bin/pebble -config "$TMP/pebble.json" -dnsserver "$dns"
-quietly_within 60 "pebble runs" curl -fsS --cacert "$TMP/pebble.crt" -o "$TMP/root.crt" "https://$roots/roots/0"
-
-now "the solver's image is pushed" env HOME="$OWN_HOME" deploy/local/images.sh acmesolver
-crds=build/tools/cert-manager/crds
-afterwards "kubectl delete --ignore-not-found --timeout=60s -f $crds"
-kubectl apply --server-side -f "$crds" >/dev/null
-quietly_within 60 "its kinds are served" kubectl wait --for=condition=Established --timeout=1s -f "$crds"
-in_background cert-manager build/tools/cert-manager/bin/controllers \
-	--acme-http01-solver-image="$(image_of acmesolver)" --acme-http01-solver-nameservers="$dns"
-afterwards "k delete certificates,orders,challenges --all --timeout=30s" # their finalizers need the controllers
+# shellcheck source=tests/e2e/exposure/acme.sh
+. "$E2E/exposure/acme.sh"
 
 # ---- the page ----
 
@@ -54,7 +28,7 @@ same "its URL has the first host" https://shop.example/ "$(k get api shop -o jso
 
 # As external-dns would.
 for host in $(k get service shop -o jsonpath='{.metadata.annotations.external-dns\.kubernetes\.io/hostname}' | tr , ' '); do
-	quietly_within 60 "$host has a record" curl -fsS -d "{\"host\": \"$host\", \"addresses\": [\"$at\"]}" "http://$records/add-a"
+	record_add "$host" "$at"
 done
 
 # visit HOST PATH [CURL…]: calls port 80 on a new connection, follows the redirect, and verifies the certificate.
@@ -70,7 +44,7 @@ is_untrusted() {
 }
 now "no client trusts the gateway's own certificate" is_untrusted
 
-block 4 | sed "s|server: .*|server: https://$acme/dir\n    caBundle: $(base64 -w0 "$TMP/pebble.crt")|" | k apply -f - >/dev/null
+block 4 | with_pebble | k apply -f - >/dev/null
 issued() { k describe challenges && tail "$TMP/pebble.log" && k wait --for=condition=Ready --timeout=1s certificate/shop; }
 within 240 "cert-manager proves both hosts, and writes the Secret" issued
 at_most 30 "a redirected call verifies the certificate" \
@@ -95,9 +69,7 @@ now "callers see one certificate" has_seen 1
 "$B/tests/e2e/load" --rate=8 --seconds=600 --connections=2 "https://$at:443/products" >"$TMP/load" 2>&1 &
 LOAD=$!
 afterwards "kill $LOAD"
-# This is what cmctl renew does.
-k patch certificate shop --subresource=status --type=json -p '[{"op": "add", "path": "/status/conditions/-",
-	"value": {"type": "Issuing", "status": "True", "reason": "ManuallyTriggered", "message": "renew"}}]' >/dev/null
+certificate_renew shop
 within 240 "the renewed certificate reaches the callers" has_seen 2
 same "both hosts were proved again" 4 "$(proofs)"
 same "no new connection failed" "" "$(<"$TMP/failures")"
