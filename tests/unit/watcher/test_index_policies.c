@@ -63,9 +63,21 @@ static void apis_that_do_not_enforce_access_are_counted(void **state)
 	assert_int_equal(index_figures(s->index).unenforced, 0);
 }
 
+static void a_gateway_with_an_expiring_secret_is_counted(void **state)
+{
+	SCENE;
+
+	puts_object(s, KIND_SHARED_GATEWAY, "edge", "\"status\":{\"expiringSecret\":\"www-tls\"}");
+	assert_int_equal(index_figures(s->index).expiring, 1);
+	puts_object(s, KIND_SHARED_GATEWAY, "edge", NULL);
+	assert_int_equal(index_figures(s->index).expiring, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			a_gateway_with_an_expiring_secret_is_counted, index_begin, index_end),
 		cmocka_unit_test_setup_teardown(
 			apis_that_do_not_enforce_access_are_counted, index_begin, index_end),
 		cmocka_unit_test_setup_teardown(
