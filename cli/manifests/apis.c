@@ -264,6 +264,7 @@ static bool problem_is_certain(const struct inputs *in, const struct problem *p)
 	return p->kind == PROBLEM_INVALID || str_eq(p->reason, REASON_INVALID_POLICY) ||
 	       str_eq(p->reason, REASON_INVALID_API_POLICY) ||
 	       str_eq(p->reason, REASON_SIDECAR_CONFLICT) ||
+	       str_eq(p->reason, REASON_HOST_NOT_FOUND) ||
 	       (str_eq(p->reason, REASON_REF_NOT_PERMITTED) && controller_config_is_given(in));
 }
 
@@ -344,7 +345,7 @@ struct checked_member {
 };
 
 /* Refuses a member whose paths conflict with those of an earlier one, and adds it to `members`. Its
- * hosts are not compared, because they depend on the operator's configuration. */
+ * Ingress and routes are not compared, because they depend on the operator's configuration. */
 static void member_paths_check(struct api_checker *k, struct vec *members)
 {
 	if (k->member_paths.base.n == 0)

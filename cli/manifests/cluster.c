@@ -420,6 +420,7 @@ void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
 
 	/* A member behaves the same in a pod of its own, which needs no SharedGateway. */
 	json_remove(spec, "sharedGateway");
+	json_remove(spec, "hosts");
 	/* Private keys are seldom kept beside the manifests, so the gateway signs its own
 	 * certificate. With acmeHosts it does that anyway, and needs the name. */
 	if (tls.name && !cluster_get(c, tls) && !json_path(spec, "service", "acmeHosts", NULL))

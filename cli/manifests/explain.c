@@ -7,6 +7,7 @@
 #include "cli/manifests/audit.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/folder.h"
+#include "cli/manifests/hosts.h"
 #include "cli/manifests/report.h"
 #include "compiler/explain/explain.h"
 #include "gateway/core/contract/method.h"
@@ -44,6 +45,29 @@ static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct j
 		json_add_str(a, notes, note);
 }
 
+/* Returns the answer of a member's gateway to a call that does not reach the member, or NULL. */
+static struct json *host_answer(struct arena *a, const struct inputs *in, const char *host)
+{
+	const struct host_selection s = hosts_select(in, &in->api.hosts, host);
+	const char *reason = arena_printf(a, "the API is not served at %s; spec.hosts has", host);
+	int status = 404;
+
+	if (s.member)
+		return NULL;
+	vec_foreach (const char *, name, &in->api.hosts)
+		reason = arena_printf(
+			a, "%s %s%s", reason, name, name_i + 1 < in->api.hosts.n ? "," : "");
+	if (s.redirect_to) {
+		status = 308;
+		reason = arena_printf(a, "%s redirects to %s", host, s.redirect_to);
+	} else if (s.is_malformed) {
+		status = 400;
+		reason = "malformed host";
+	}
+	return json_format(
+		a, "{'operations':[],'answer':{'status':%d,'reason':%s}}", status, reason);
+}
+
 static struct json *inputs_explain(const struct cluster *c, const struct inputs *in,
 	const struct explain_call *call, struct json *notes, struct err *err)
 {
@@ -75,8 +99,12 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 		report_print(a, &diagnostics);
 		err_set(err, ERR_INVALID, "API %s is not valid; correct the errors above",
 			in->name);
+		return NULL;
 	}
-	return result;
+	struct json *answer =
+		call->host && in->api.shared_gateway ? host_answer(a, in, call->host) : NULL;
+
+	return answer ? answer : result;
 }
 
 struct json *explain_cluster(const struct cluster *c, const struct explain_call *call,

@@ -11,7 +11,8 @@ struct explain_call {
 	struct ref api;	    /* name and namespace may be NULL when reading files */
 	const char *method; /* NULL selects all operations */
 	const char *target;
-	bool is_audit; /* each operation gets the member of audit_extend */
+	const char *host; /* NULL unless the call was given as a URL */
+	bool is_audit;	  /* each operation gets the member of audit_extend */
 };
 
 /* Both functions append strings to the array `notes`, and print the errors of documents. */

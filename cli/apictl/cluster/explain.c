@@ -47,9 +47,11 @@ static bool call_parse(
 			      : args->names.at[n - 2];
 	target = args->names.at[n - 1];
 	ret->target = target;
-	if (url_parse(cli->arena, target, &url))
+	if (url_parse(cli->arena, target, &url)) {
+		ret->host = url.host;
 		ret->target = url.query ? arena_printf(cli->arena, "%s?%s", url.path, url.query)
 					: url.path;
+	}
 	return *ret->target == '/' ||
 	       cli_misused(cli, err, "\"%s\" is not a path; write one such as /orders/v1/items",
 		       target);

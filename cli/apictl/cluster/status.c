@@ -65,6 +65,18 @@ static bool condition_is_true(const struct json *c)
 	return str_eq(json_get_str(c, "status"), "True");
 }
 
+/* A call through a tunnel names localhost, where a member with hosts is not served. */
+static const char *tunnel_advice(struct arena *a, const char *reason, const struct json *api)
+{
+	const bool is_tunnel =
+		str_eq(reason, REASON_ADDRESS_PENDING) || str_eq(reason, REASON_CLUSTER_INTERNAL);
+
+	if (!is_tunnel || !json_path(api, "spec", "hosts", NULL))
+		return "";
+	return arena_printf(
+		a, ", and send the header \"Host: %s.%s.svc\"", ref_of(api).name, ref_of(api).ns);
+}
+
 static const char *next_step(struct arena *a, const struct json *c, const struct json *object)
 {
 	const struct step *found = &(struct step){ NULL, "see kubectl describe api ", "" };
@@ -81,7 +93,8 @@ static const char *next_step(struct arena *a, const struct json *c, const struct
 	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
 		if (str_eq(steps[i].reason, reason))
 			found = &steps[i];
-	return arena_printf(a, "%s%s -n %s%s", found->before, api.name, api.ns, found->after);
+	return arena_printf(a, "%s%s -n %s%s%s", found->before, api.name, api.ns, found->after,
+		tunnel_advice(a, reason, object));
 }
 
 /* Returns the condition that needs attention first, or NULL. Conditions that only wait for another

@@ -5,7 +5,9 @@
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "cli/manifests/cluster.h"
+#include "cli/manifests/hosts.h"
 #include "compiler/openapi/model.h"
+#include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -80,6 +82,36 @@ static void types_compare(struct reader *r, const struct version *old, const str
 			name);
 }
 
+/* Returns whether calls to a host reach the API. For a wildcard, it asks for a name that no list
+ * can have. */
+static bool host_is_served(const struct version *v, const struct vec *assumed, const char *host)
+{
+	if (host_is_wildcard(host))
+		host = arena_printf(v->resolved->arena, "_%s", host + 1);
+	return v->shared_gateway && hosts_select(v->resolved, assumed, host).member;
+}
+
+static void hosts_compare(struct reader *r, const struct version *old, const struct version *fresh)
+{
+	const struct vec *before = &old->resolved->api.hosts, *after = &fresh->resolved->api.hosts;
+	const struct place place = { .path = "spec.hosts" };
+	struct vec both = { 0 };
+
+	vec_foreach (char *, host, before)
+		vec_add(r->a, &both, host);
+	vec_foreach (char *, host, after)
+		vec_add(r->a, &both, host);
+	vec_foreach (const char *, host, before)
+		if (host_is_served(old, &both, host) && !host_is_served(fresh, &both, host))
+			reader_refuse(r, "HostRemoved", place,
+				"API %s is no longer served at %s; keep that host in the API and in its SharedGateway until its callers have moved",
+				fresh->ref.name, host);
+	if (before->n == 0 && after->n > 0)
+		reader_warn(r, CODE, place,
+			"API %s is now served only at its hosts and at its Service's names, so calls to any other name or to an IP address get 404; add every name that its callers use",
+			fresh->ref.name);
+}
+
 void address_compare(struct arena *a, const struct version *old, const struct version *fresh,
 	struct toolkit_diagnostics *ret)
 {
@@ -90,6 +122,7 @@ void address_compare(struct arena *a, const struct version *old, const struct ve
 	const bool moves = !str_eq(old->shared_gateway, fresh->shared_gateway);
 	const bool are_known = gateway_is_known(old) && gateway_is_known(fresh);
 
+	hosts_compare(&r, old, fresh);
 	if (moves && !(old->has_route && fresh->has_route))
 		reader_warn(&r, CODE, (struct place){ .path = "spec.sharedGateway" },
 			"API %s moves from %s to %s, so calls to its present load balancer will fail; first move its callers to an Ingress or HTTPRoute, whose host a move keeps",

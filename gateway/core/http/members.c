@@ -130,8 +130,8 @@ static const char *base_path_conflict(struct arena *a, const char *x, const char
 
 	if (is_inner == is_outer)
 		return arena_printf(a,
-			"base path %.200s overlaps %.200s of API \"%s\"; change spec.basePath", x,
-			y, name);
+			"base path %.200s overlaps %.200s of API \"%s\"; change spec.basePath, or give both APIs their own spec.hosts",
+			x, y, name);
 	if (is_inner ? path_is_vacated(paths[1], x) : path_is_vacated(paths[0], y))
 		return NULL;
 	if (is_inner)

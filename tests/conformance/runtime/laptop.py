@@ -126,7 +126,7 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
 @pytest.mark.story
 def a_laptop_serves_a_member_without_its_shared_gateway(world, _):
     folder = manifests(world, "member")
-    member = API.replace("\nspec:\n", "\nspec:\n  sharedGateway: common\n")
+    member = API.replace("\nspec:\n", "\nspec:\n  sharedGateway: common\n  hosts: [api.acme.test]\n")
     assert member != API
     (folder / "api.yaml").write_text(member)
     gateway = serve(world, folder)

@@ -42,6 +42,24 @@ static void the_status_of_a_member_refers_to_its_gateway(void **state)
 	assert_true(str_ends(f->err.msg, "see apictl status sharedgateway/common -n shop"));
 }
 
+static void a_tunnel_to_a_member_with_hosts_needs_a_header(void **state)
+{
+	static const char *const rows[][2] = { { "", " 9095:https" },
+		{ ",'hosts':['a.test']",
+			" 9095:https, and send the header \"Host: orders.shop.svc\"" } };
+	struct fixture *f = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		memory_put(&f->memory,
+			arena_printf(f->arena,
+				"{'kind':'API','metadata':{'namespace':'shop','name':'orders'},'spec':{'sharedGateway':'common'%s},"
+				"'status':{'observedGeneration':1,'conditions':[{'type':'Exposed','status':'False','reason':'AddressPending'}]}}",
+				rows[i][0]));
+		assert_false(run(f, status_run, &(struct args){ .name = "orders" }));
+		assert_true(str_ends(f->err.msg, rows[i][1]));
+	}
+}
+
 static void status_and_wait_accept_a_shared_gateway(void **state)
 {
 	const struct args args = { .name = "sharedgateway/common" };
@@ -106,6 +124,8 @@ int main(void)
 			update_moves_an_api_and_refuses_fields_of_pods, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			the_status_of_a_member_refers_to_its_gateway, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			a_tunnel_to_a_member_with_hosts_needs_a_header, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			status_and_wait_accept_a_shared_gateway, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
