@@ -11,6 +11,8 @@ Its operation is GET /r0/items/{id}. The other members change the request; with 
 "credentials" has the files of Securities by their names, such as {"default-security-jwt": {"type": "jwt", "deny": [...]}}.
 With "sharedKey", the tokens are signed with that text and HS256 instead of RS256. jobs/ has examples.
 With --members N, each candidate is also measured as one of N equal members of a shared gateway.
+With "hosts": 100, that gateway has so many hosts, each with a certificate, and each member has one of them.
+With "tls": "ec" or "rsa", each request has a new TLS connection, and all certificates have that type of key.
 """
 
 import argparse
@@ -26,6 +28,7 @@ import re
 import shlex
 import shutil
 import socket
+import ssl
 import subprocess
 import tempfile
 import time
@@ -39,6 +42,8 @@ peers: Any = importlib.import_module("peers")
 CALLERS = 10
 WARM_UP = 100
 START_SECONDS = 120
+HOST = "api.acme.example"
+KEY_OPTIONS = {"ec": ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"], "rsa": ["rsa:2048"]}
 
 
 def merge(target: Any, patch: Any) -> Any:
@@ -82,12 +87,33 @@ def compile_job(
     return contract
 
 
-def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int) -> dict[str, str]:
+def certificates_write(folder: pathlib.Path, key_type: str, hosts: list[str]) -> dict[str, str]:
+    """Writes one certificate for the gateway, and a copy for each host. Returns the gateway's variables."""
+    own = folder / "tls"
+    own.mkdir()
+    subprocess.run(
+        ["openssl", "req", "-x509", "-nodes", "-subj", f"/CN={HOST}", "-newkey", *KEY_OPTIONS[key_type]]
+        + ["-keyout", str(own / "tls.key"), "-out", str(own / "tls.crt")],
+        check=True,
+        capture_output=True,
+    )
+    for host in hosts:
+        shutil.copytree(own, folder / "hosts" / host)
+    return {
+        "GATEWAY_TLS_DIR": str(own),
+        "GATEWAY_HOST_TLS_DIR": str(folder / "hosts"),
+        "GATEWAY_HOST_NAMES": ",".join(f"{host}={host}" for host in hosts),
+    }
+
+
+def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int, hosts: list[str]) -> dict[str, str]:
     """Writes n members with the job in this folder, the first with the job's base path. Returns the shared gateway's variables."""
     members, source = folder / "members", folder / "swagger/bench.json"
     members.mkdir()
     document, conf = json.loads(source.read_text()), (folder / "conf.json").read_text()
-    for name in ["bench", *(f"api-{i}" for i in range(1, n))]:
+    for number, name in enumerate(["bench", *(f"api-{i}" for i in range(1, n))]):
+        if hosts:
+            conf = json.dumps(merge(json.loads(conf), {"api": {"hosts": [hosts[number % len(hosts)]]}}))
         source.write_text(json.dumps(document | {"x-wso2-basePath": f"/{name}/v1"}))
         subprocess.run(
             [programs / "bin/toolkit", "bundle", "--swagger", source.parent, "--out", folder],
@@ -127,11 +153,15 @@ def await_health(server: Any) -> Any:
     return server
 
 
-def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path, members: int) -> Any:
+def start_counted(
+    work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path, members: int, job: dict[str, Any]
+) -> Any:
+    hosts = [f"host-{i}.acme.example" if i else HOST for i in range(job.get("hosts", 0))]
     settings = bench.settings_of(work, programs, name, contract) | {"GATEWAY_CREDENTIALS_DIR": str(contract.parent)}
     settings["GATEWAY_MEMORY_MIB"] = "1024"  # as in a pod, the gateway watches a limit; valgrind needs much of it
+    settings |= certificates_write(contract.parent, job.get("tls", "ec"), hosts)
     if members:
-        settings |= members_write(contract.parent, programs, members)
+        settings |= members_write(contract.parent, programs, members, hosts)
     # The launcher compiles the members, so it has to run. It starts this script in place of nginx.
     script = work / f"{name}.sh"
     command = counted_nginx(work, name)
@@ -139,19 +169,19 @@ def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contrac
         f'#!/bin/sh\ncase "$*" in *nginx.conf) exec {shlex.join(command)} "$@";; esac\nexec {shlex.quote(bench.NGINX)} "$@"\n'
     )
     script.chmod(0o755)
-    return await_health(
-        bench.Server(
-            [programs / "bin/gateway"],
-            int(settings["GATEWAY_HTTP_PORT"]),
-            work / f"{name}.log",
-            settings | {"GATEWAY_NGINX": str(script)},
-        )
+    server = bench.Server(
+        [programs / "bin/gateway"],
+        int(settings["GATEWAY_HTTP_PORT"]),
+        work / f"{name}.log",
+        settings | {"GATEWAY_NGINX": str(script)},
     )
+    server.tls_port = int(settings["GATEWAY_HTTPS_PORT"])
+    return await_health(server)
 
 
 def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[str], count: int) -> None:
     for i in range(count):
-        headers = {"Authorization": "Bearer " + tokens[i % len(tokens)]} | job.get("headers", {})
+        headers = {"Host": HOST, "Authorization": "Bearer " + tokens[i % len(tokens)]} | job.get("headers", {})
         # In one segment: the backend does not wait for the body, and nginx closes a connection whose body is late.
         client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
         client.request(
@@ -162,6 +192,16 @@ def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[s
         body = response.read()
         if response.status != 200:
             raise SystemExit(f"the gateway answered {response.status}, expected 200: {body!r}")
+
+
+def send_with_handshakes(port: int, job: dict[str, Any], tokens: list[str], count: int) -> None:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    for _ in range(count):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port)) as client:
+            plain = socket.create_connection(("127.0.0.1", port), START_SECONDS)
+            client.sock = context.wrap_socket(plain, server_hostname=HOST)
+            send(client, job, tokens, 1)
 
 
 def sign_again(token: str, key: str) -> str:
@@ -202,8 +242,15 @@ def count_instructions(
     job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
     if "sharedKey" in job:
         tokens = [sign_again(token, job["sharedKey"]) for token in tokens]
-    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members)
-    return count_requests(work, name, server, lambda client, count: send(client, job, tokens, count), requests)
+    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members, job)
+
+    def load(client: http.client.HTTPConnection, count: int) -> None:
+        if "tls" in job:
+            send_with_handshakes(server.tls_port, job, tokens, count)
+        else:
+            send(client, job, tokens, count)
+
+    return count_requests(work, name, server, load, requests)
 
 
 def main() -> None:

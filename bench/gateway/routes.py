@@ -64,7 +64,7 @@ def start_gateway(work: pathlib.Path, name: str, backend: int, programs: pathlib
         check=True,
         stdout=subprocess.DEVNULL,
     )
-    return instructions.start_counted(work, name, programs.resolve(), folder / "contract.json", 0)
+    return instructions.start_counted(work, name, programs.resolve(), folder / "contract.json", 0, {})
 
 
 def start_nginx(work: pathlib.Path, name: str, backend: int) -> Any:
