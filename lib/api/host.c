@@ -16,23 +16,21 @@ enum {
 struct span host_fold(struct span name, char buffer[static MAX_HOST_BYTES])
 {
 	const size_t n = name.n > 0 && name.at[name.n - 1] == '.' ? name.n - 1 : name.n;
-	char last = '.';
 
-	if (n > MAX_HOST_BYTES)
+	if (n == 0 || n > MAX_HOST_BYTES)
 		return span_of("");
+	memcpy(buffer, name.at, n);
 	for (size_t i = 0; i < n; i++) {
-		const char c = name.at[i];
-		const char lower = (char)(c | 0x20);
+		const char c = buffer[i];
 
-		if (lower >= 'a' && lower <= 'z')
-			last = lower;
-		else if (c == '.' ? last != '.' : (c >= '0' && c <= '9') || c == '-' || c == '_')
-			last = c;
-		else
+		if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_')
+			continue;
+		if (c >= 'A' && c <= 'Z')
+			buffer[i] = (char)(c - 'A' + 'a');
+		else if (c != '.' || i == 0 || i == n - 1 || buffer[i - 1] == '.')
 			return span_of("");
-		buffer[i] = last;
 	}
-	return last == '.' ? span_of("") : (struct span){ buffer, n };
+	return (struct span){ buffer, n };
 }
 
 bool host_is_wildcard(const char *name)

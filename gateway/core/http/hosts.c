@@ -83,12 +83,13 @@ void host_table_add(struct host_table *t, const char *name, const struct contrac
 /* Matches NAME, NAME.NAMESPACE and NAME.NAMESPACE.svc, which any cluster domain may follow. */
 static const struct site *service_find(const struct host_table *t, struct span name)
 {
-	struct span service, label;
+	const struct span service = span_before(name, '.');
+	const struct span domain = span_from(name, service.n + 1);
+	const struct span ns = span_before(domain, '.');
 
-	(void)span_next(&name, '.', &service);
-	if (span_next(&name, '.', &label) && !span_is(label, t->ns))
+	if (ns.n > 0 && !span_is(ns, t->ns))
 		return NULL;
-	if (span_next(&name, '.', &label) && !span_is(label, "svc"))
+	if (ns.n < domain.n && !span_is(span_before(span_from(domain, ns.n + 1), '.'), "svc"))
 		return NULL;
 	return map_get(&t->services, service);
 }
@@ -104,6 +105,11 @@ static const struct site *site_find(const struct host_table *t, struct span name
 	return site ? site : map_get(&t->listed, host_wildcard_key(name));
 }
 
+static bool target_agrees(const struct host_request *r, struct span name)
+{
+	return r->target_host.n == 0 || span_eq_nocase(r->target_host, name);
+}
+
 /* Finds the site of a request, which may have none. Returns false if its host is malformed. nginx
  * accepts names such as "x@a.example" and "%61.example", which a backend may read as another
  * host. */
@@ -111,19 +117,19 @@ static bool request_find_site(const struct host_table *t, const struct host_requ
 	const struct site **ret, uint16_t *ret_port)
 {
 	char buffer[MAX_HOST_BYTES];
-	struct origin called;
+	struct origin address;
 
 	if (r->host.n == 0)
 		return r->target_host.n == 0;
-	if (!origin_parse_authority(r->host, &called))
-		return false;
-	const bool is_ipv6 = called.host.at[0] == '[';
-	const struct span name = is_ipv6 ? called.host : host_fold(called.host, buffer);
+	if (r->host.at[0] == '[')
+		return origin_parse_authority(r->host, &address) && target_agrees(r, address.host);
+	const struct span sent = span_before(r->host, ':');
+	const struct span name = host_fold(sent, buffer);
 
-	if (name.n == 0 || (r->target_host.n > 0 && !span_eq_nocase(r->target_host, name)))
+	if (name.n == 0 || !target_agrees(r, name) ||
+		!origin_parse_port(span_from(r->host, sent.n + 1), ret_port))
 		return false;
-	*ret = is_ipv6 ? NULL : site_find(t, name);
-	*ret_port = called.port;
+	*ret = site_find(t, name);
 	return true;
 }
 

@@ -17,7 +17,7 @@ static struct span prefix_of(struct span s, const char *punctuation)
 	return (struct span){ s.at, n };
 }
 
-static bool port_parse(struct span digits, uint16_t *ret)
+bool origin_parse_port(struct span digits, uint16_t *ret)
 {
 	int64_t port = 0;
 
@@ -42,7 +42,7 @@ bool origin_parse_authority(struct span authority, struct origin *ret)
 	rest = span_from(authority, host.n);
 	if (host.n == 0 || (rest.n > 0 && rest.at[0] != ':'))
 		return false;
-	return port_parse(span_from(rest, 1), &ret->port);
+	return origin_parse_port(span_from(rest, 1), &ret->port);
 }
 
 struct span origin_find_port(struct span authority)
@@ -54,7 +54,7 @@ struct span origin_find_port(struct span authority)
 		start--;
 	const struct span digits = span_from(authority, start);
 
-	if (start == 0 || authority.at[start - 1] != ':' || !port_parse(digits, &port))
+	if (start == 0 || authority.at[start - 1] != ':' || !origin_parse_port(digits, &port))
 		return span_of("");
 	return digits;
 }

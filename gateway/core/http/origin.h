@@ -18,6 +18,9 @@ struct origin {
 /* Parses "host[:port]". Returns false if it is malformed or contains a user name. */
 bool origin_parse_authority(struct span authority, struct origin *ret);
 
+/* Parses what follows the colon of an authority. An empty text is port 0. */
+bool origin_parse_port(struct span digits, uint16_t *ret);
+
 /* Returns the port of "host[:port]", or "" if it has no valid one. The host is not checked. */
 struct span origin_find_port(struct span authority);
 
