@@ -139,18 +139,22 @@ static inline void add_span(struct line *l, struct span s)
 		l->at = mempcpy(l->at, s.at, s.n);
 }
 
-/* The state is an array of spans, parallel to the contract's APIs. */
+/* The state has the keys that name each of the contract's APIs, and last those for no API. */
 bool log_load(struct apim *m, struct err *err UNUSED)
 {
 	const struct contract *c = m->contract;
 	struct span *names = arena_alloc(m->arena, (c->n_apis + 1) * sizeof(*names));
 
-	for (size_t i = 0; i < c->n_apis; i++) {
-		char text[2 * LONGEST_NAME + sizeof(",\"api\":\"\",\"version\":\"\"")];
+	for (size_t i = 0; i <= c->n_apis; i++) {
+		char text[3 * LONGEST_NAME +
+			  sizeof(",\"member\":\"\",\"api\":\"\",\"version\":\"\"")];
 		struct line l = { text, text + sizeof(text) };
 
-		add_text(&l, ",\"api\":", span_of(c->apis[i].title));
-		add_text(&l, ",\"version\":", span_of(c->apis[i].version));
+		add_text(&l, ",\"member\":", span_of(m->member->name));
+		if (i < c->n_apis) {
+			add_text(&l, ",\"api\":", span_of(c->apis[i].title));
+			add_text(&l, ",\"version\":", span_of(c->apis[i].version));
+		}
 		names[i] = span_of(arena_dupn(m->arena, text, (size_t)(l.at - text)));
 	}
 	m->features[FEATURE_LOG] = names;
@@ -222,11 +226,10 @@ static void add_cost(struct line *l, struct cost cost)
 static void add_verdict(struct line *l, const struct ctx *ctx)
 {
 	const struct span *api_names = ctx->apim->features[FEATURE_LOG];
+	const struct contract *c = ctx->apim->contract;
 	const struct verdict *v = &ctx->verdict;
 
-	add_text(l, ",\"member\":", span_of(ctx->apim->member->name));
-	if (v->api)
-		add_span(l, api_names[v->api - ctx->apim->contract->apis]);
+	add_span(l, api_names[v->api ? (size_t)(v->api - c->apis) : c->n_apis]);
 	if (v->operation)
 		add_text(l, ",\"operation\":", span_of(v->operation->id));
 	if (ctx->mcp && ctx->mcp->tool)

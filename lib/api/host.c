@@ -13,6 +13,19 @@ enum {
 
 /* ---- names ---- */
 
+/* This is a table, because it is read for each character of each request's host. */
+static bool character_is_normal(unsigned char c)
+{
+	__extension__ static const bool is_normal[256] = {
+		['0' ... '9'] = true,
+		['a' ... 'z'] = true,
+		['-'] = true,
+		['_'] = true,
+	};
+
+	return is_normal[c];
+}
+
 struct span host_fold(struct span name, char buffer[static MAX_HOST_BYTES])
 {
 	const size_t n = name.n > 0 && name.at[name.n - 1] == '.' ? name.n - 1 : name.n;
@@ -23,7 +36,7 @@ struct span host_fold(struct span name, char buffer[static MAX_HOST_BYTES])
 	for (size_t i = 0; i < n; i++) {
 		const char c = buffer[i];
 
-		if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_')
+		if (character_is_normal((unsigned char)c))
 			continue;
 		if (c >= 'A' && c <= 'Z')
 			buffer[i] = (char)(c - 'A' + 'a');

@@ -59,21 +59,22 @@ static const struct {
 };
 
 /* Folds letters to lower case and all punctuation to "-", because some backends read X_Real_IP as
- * X-Real-IP. */
+ * X-Real-IP. It avoids isalnum, whose call would cost more than most comparisons of names. */
 static int letter_fold(char c)
 {
-	return isalnum((unsigned char)c) ? c | 0x20 : '-';
+	const int lower = c | 0x20;
+
+	return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') ? lower : '-';
 }
 
 bool header_names_match(struct span x, struct span y)
 {
-	size_t i = 0;
-
 	if (x.n != y.n)
 		return false;
-	while (i < x.n && (x.at[i] == y.at[i] || letter_fold(x.at[i]) == letter_fold(y.at[i])))
-		i++;
-	return i == x.n;
+	for (size_t i = 0; i < x.n; i++)
+		if (x.at[i] != y.at[i] && letter_fold(x.at[i]) != letter_fold(y.at[i]))
+			return false;
+	return true;
 }
 
 bool header_is_denied(struct span name, enum header_author author)
