@@ -11,7 +11,18 @@ from support.host_names import PROTOCOLS, HostPod
 
 SEED = int(os.environ.get("SEED") or 1)
 GATEWAYS = int(os.environ.get("GATEWAYS") or 4)
-ENTRIES = ["a.test", "b.test", "x.a.test", "y.a.test", "*.a.test", "*.x.a.test", "*.test", "m1", "m2.online", "*.online"]
+ENTRIES = [
+    "a.test",
+    "b.test",
+    "x.a.test",
+    "y.a.test",
+    "*.a.test",
+    "*.x.a.test",
+    "*.test",
+    "m1",
+    "m2.online",
+    "*.online",
+]
 OTHER_NAMES = ["test", "c.test", "z.a.test", "z.x.a.test", "z.z.a.test", "a.test.example", "xa.test", "10.0.0.1"]
 DOMAINS = ["", ".online", ".online.svc", ".online.svc.cluster.local", ".other", ".other.svc", ".online.test", ".svc"]
 PATHS = ["", "/p", "/q", "/p/q", "/p/r", "/q/p"]
@@ -63,7 +74,9 @@ def member_make(chance, name, listed):
 def call_make(chance, members):
     """Returns a host's name, its port, a path, and the spelling of the header."""
     service = f"m{chance.randrange(len(members) + 1)}{chance.choice(DOMAINS)}"
-    name = chance.choice([chance.choice(ENTRIES).replace("*", "w")] * 3 + [chance.choice(OTHER_NAMES), service, service])
+    name = chance.choice(
+        [chance.choice(ENTRIES).replace("*", "w")] * 3 + [chance.choice(OTHER_NAMES), service, service]
+    )
     port = chance.choice(["", "", ":443", ":9095"])
     spelt = "".join(chance.choice([c, c, c.upper()]) for c in name) + chance.choice(["", "", "."]) + port
     return name, port, chance.choice(PATHS) + chance.choice(["/", "/x", "/pq/y"]), spelt

@@ -53,8 +53,8 @@ static void a_tunnel_to_a_member_with_hosts_needs_a_header(void **state)
 		memory_put(&f->memory,
 			arena_printf(f->arena,
 				"{'kind':'API','metadata':{'namespace':'shop','name':'orders'},'spec':{'sharedGateway':'common'%s},"
-				"'status':{'observedGeneration':1,'conditions':[{'type':'Exposed','status':'False','reason':'AddressPending'}]}}",
-				rows[i][0]));
+				"'status':{'observedGeneration':%zu,'conditions':[{'type':'Exposed','status':'False','reason':'AddressPending'}]}}",
+				rows[i][0], i + 1));
 		assert_false(run(f, status_run, &(struct args){ .name = "orders" }));
 		assert_true(str_ends(f->err.msg, rows[i][1]));
 	}
