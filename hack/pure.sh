@@ -41,7 +41,7 @@ foreign=(
 	'_GLOBAL_OFFSET_TABLE_|__stack_chk_(fail|guard)|__u?(mod|div)ti3|__popcountdi2|__aarch64_.*|__(asan|ubsan|tsan|sanitizer)_.*'
 	'(protobuf_c|apim__v1|cJSON|yaml|XML|pcre2|luaL?)_.*|luaopen_(base|math|string|table)|(de|in)flate.*|adler32_z'
 	'(ASN1|BN|CRYPTO|ECDSA|ERR|EVP|OSSL_PARAM|X509|X509V3|d2i|i2d)_.*|PEM_(read|write)_bio.*|HMAC|OPENSSL_cleanse'
-	'GENERAL_NAMES?_.*|OPENSSL_sk_(num|value)'
+	'GENERAL_NAMES?_.*|OPENSSL_sk_(num|value|new_null|push|shift|pop_free)'
 	'BIO_(new|new_mem_buf|s_mem|ctrl|free)'
 )
 foreign_io='[Ff]ile|_fp$|^X509.*_load_' # the members of those families that use files
