@@ -68,7 +68,8 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 		return NULL;
 	ctx->request = r;
 	ctx->arena = arena_take();
-	member_routes_select(ctx);
+	ctx->apim = member_routes_select(
+		r, request_host(r), ctx->arena, &ctx->selection, &ctx->has_problem_errors);
 	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	cleanup->handler = ctx_release;
 	cleanup->data = ctx;

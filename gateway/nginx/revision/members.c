@@ -1,8 +1,5 @@
 #include "gateway/nginx/revision/members.h"
 
-#include "gateway/core/http/hosts.h"
-#include "gateway/nginx/context.h"
-
 /* The hosts and paths of named members. Only the event loop uses them. */
 static struct {
 	struct arena *arena; /* NULL in a dedicated pod */
@@ -59,23 +56,22 @@ static bool request_is_for_api(const ngx_http_request_t *r)
 	return !location->port80 && (location->gateway || r->phase_handler == 0);
 }
 
-void member_routes_select(struct ctx *ctx)
+struct apim *member_routes_select(const ngx_http_request_t *r, struct span host, struct arena *a,
+	struct host_selection *ret, bool *ret_has_problem_errors)
 {
-	const ngx_http_request_t *r = ctx->request;
 	const struct apim *root = apim_root_of(r);
 
-	ctx->apim = root->member->current;
 	if (!routes.arena || !request_is_for_api(r))
-		return;
-	const struct host_request request = { .host = request_host(r),
+		return root->member->current;
+	const struct host_request request = { .host = host,
 		.target_host = r->host_end ? span_of_ngx(&r->headers_in.server) : span_of(""),
 		.target = span_of_ngx(&r->unparsed_uri) };
 
-	ctx->selection = host_table_select(ctx->arena, routes.table, &request);
-	const struct apim_member *member = ctx->selection.member;
+	*ret = host_table_select(a, routes.table, &request);
+	const struct apim_member *member = ret->member;
 
 	if (member && member->current)
-		ctx->apim = member->current;
-	else
-		ctx->has_problem_errors = root->hosts.n > 0;
+		return member->current;
+	*ret_has_problem_errors = root->hosts.n > 0;
+	return root->member->current;
 }

@@ -2,9 +2,8 @@
 #ifndef GATEWAY_NGINX_REVISION_MEMBERS_H
 #define GATEWAY_NGINX_REVISION_MEMBERS_H
 
+#include "gateway/core/http/hosts.h"
 #include "gateway/nginx/apim.h"
-
-struct ctx;
 
 /* Returns a member on which the caller has one hold. The default member's name is NULL. */
 struct apim_member *apim_member_new(const char *name);
@@ -16,8 +15,10 @@ void member_routes_begin(const struct apim *root);
 void member_routes_add(struct apim_member *member, const char *base_paths);
 void member_routes_clear(void);
 
-/* Sets the revision of a new request, and the selection that has led to it. Without a member that
- * serves a revision, it is that of the default member. */
-void member_routes_select(struct ctx *ctx);
+/* Returns the revision for a new request with this Host header. Without a member that serves a
+ * revision, it is that of the default member, whose errors are problem JSON if the gateway has
+ * hosts. A dedicated pod leaves both results unchanged. */
+struct apim *member_routes_select(const ngx_http_request_t *r, struct span host, struct arena *a,
+	struct host_selection *ret, bool *ret_has_problem_errors);
 
 #endif
