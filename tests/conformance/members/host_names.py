@@ -107,7 +107,7 @@ def a_host_redirects_with_its_port_path_and_query(world, _):
     locations = {
         ("acme.test", "/"): f"https://{WWW}/",
         ("ACME.test.:443", "/a%2fb//c?utm=x&y=%20"): f"https://{WWW}/a%2fb//c?utm=x&y=%20",
-        ("a.old.test:8443", "//evil.test/?"): f"https://{WWW}:8443//evil.test/?",
+        ("a.old.test:8443", "//evil.test/"): f"https://{WWW}:8443//evil.test/",
     }
     for protocol in PROTOCOLS:
         assert [a[:3] for a in pod.answers(locations, protocol)] == [(308, "", to) for to in locations.values()]
@@ -115,6 +115,7 @@ def a_host_redirects_with_its_port_path_and_query(world, _):
     for scheme, location in ((None, f"http://{WWW}/x"), ("https", f"https://{WWW}/x"), ("http", "https://acme.test/x")):
         response = call(gateway, "/x", {"Host": "acme.test"} | ({"X-Forwarded-Proto": scheme} if scheme else {}))
         assert (response.status, response.headers["Location"]) == (308, location)
+    assert call(gateway, "/x?", {"Host": "acme.test"}).headers["Location"] == f"http://{WWW}/x?"
     assert call(gateway, "/post", {"Host": "acme.test"}, "POST", "{}").status == 308
     assert gateway.logged("/post")[0]["reason"] == "redirected to another host"
     plain = http.client.HTTPConnection("127.0.0.1", port80, timeout=PATIENCE)
