@@ -1,6 +1,10 @@
 #include "portal/core/plans.h"
 
+#include <string.h>
+
 #include "lib/api/limit/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/caller.h"
@@ -93,4 +97,12 @@ const char *plans_title(const struct entry *e, const char *name)
 	const char *title = e ? json_get_str(plans_find(e->plans, name), "title") : NULL;
 
 	return title ? title : name;
+}
+
+/* It is a hash, because customers see it, and need not know the namespace. */
+const char *plans_shared_id(struct arena *a, const char *gateway, const char *plan)
+{
+	const char *text = arena_printf(a, "%.*s/%s", (int)strcspn(gateway, "/"), gateway, plan);
+
+	return arena_printf(a, "%.16s", sha256_hex(a, text, strlen(text)));
 }

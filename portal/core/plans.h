@@ -37,4 +37,7 @@ const struct json *plans_find(const struct json *plans, const char *name);
 /* Returns the title of the entry's plan of that name, or else the name. */
 const char *plans_title(const struct entry *e, const char *name);
 
+/* Returns an id for the plan with that name in the namespace of the gateway. */
+const char *plans_shared_id(struct arena *a, const char *gateway, const char *plan);
+
 #endif

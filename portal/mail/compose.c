@@ -27,7 +27,6 @@
 #include "portal/mail/recipients.h"
 #include "portal/people/binding.h"
 #include "portal/people/provider.h"
-#include "portal/usage/total.h"
 
 enum {
 	HOUR_S = 3600,
@@ -311,7 +310,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		return;
 	is_shared = e->gateway && json_is_true(json_get(limit, "shared"));
 	id = arena_printf(a, "%s %s %s %lld", app.id,
-		is_shared ? total_shared_id(a, e->gateway, s->policy) : e->id, s->policy, count);
+		is_shared ? plans_shared_id(a, e->gateway, s->policy) : e->id, s->policy, count);
 	subject = is_shared
 			  ? arena_printf(a, "Plan %s", message_inline(a, plans_title(e, s->policy)))
 			  : api_name(a, e);

@@ -7,6 +7,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
@@ -113,7 +114,7 @@ static struct json *shared_quotas(
 				!e->gateway || !application_subscription_to(app, e))
 				continue;
 			quotas = report_shared_quotas(
-				a, report, total_shared_id(a, e->gateway, name), t->now_s);
+				a, report, plans_shared_id(a, e->gateway, name), t->now_s);
 			if (json_first(quotas))
 				json_set(a, json_sub(a, by_api, e->id), name, quotas);
 		}

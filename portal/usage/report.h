@@ -18,7 +18,7 @@ struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_
 	int64_t first_day_s);
 
 /* Returns {count, cost}, the present quotas of a plan that counts across APIs, in a report about
- * one application. `id` is the plan's total_shared_id. Quotas without calls are left out. */
+ * one application. `id` is the plan's plans_shared_id. Quotas without calls are left out. */
 struct json *report_shared_quotas(
 	struct arena *a, const struct json *report, const char *id, int64_t now_s);
 

@@ -9,7 +9,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/hash.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -17,6 +16,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 
 #define MAX_COUNT INT64_C(100000000000000) /* lib/json writes larger numbers with an exponent */
@@ -44,14 +44,6 @@ enum {
 const char *total_filter(struct arena *a, const char *api, const char *application)
 {
 	return arena_printf(a, "totals.%s.%s.*", api, application);
-}
-
-/* It is a hash, because customers see it, and need not know the namespace. */
-const char *total_shared_id(struct arena *a, const char *gateway, const char *plan)
-{
-	const char *text = arena_printf(a, "%.*s/%s", (int)strcspn(gateway, "/"), gateway, plan);
-
-	return arena_printf(a, "%.16s", sha256_hex(a, text, strlen(text)));
 }
 
 /* ---- events ---- */
@@ -445,7 +437,7 @@ static const struct json *quota_of_line(
 
 	if (quota)
 		json_set_str(a, quota, "shared",
-			is_shared ? total_shared_id(a, l->gateway, l->plan) : NULL);
+			is_shared ? plans_shared_id(a, l->gateway, l->plan) : NULL);
 	return quota;
 }
 

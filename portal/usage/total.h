@@ -17,7 +17,7 @@
  *     planQuotas  {"<limit>": planQuota}: one for each limit, since the plan can change in a day
  *     costQuota   like quota, but for the plan's limit on cost, or else the nearest such limit
  *
- * The quota of a plan that counts across APIs also has `shared`, the total_shared_id of that plan.
+ * The quota of a plan that counts across APIs also has `shared`, the plans_shared_id of that plan.
  * This id is its key in planQuotas.
  *
  * Gateways are not trusted, so each member has a size limit. That keeps a total below the bus's
@@ -78,9 +78,6 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
  * percent for the first time in this total. Otherwise it returns NULL. An alert about cost
  * also has isCost. */
 struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines);
-
-/* Returns an id for the plan with that name in the namespace of the gateway. */
-const char *total_shared_id(struct arena *a, const char *gateway, const char *plan);
 
 /* Returns the subject filter for the totals of an API and an application. Either may be "*". */
 const char *total_filter(struct arena *a, const char *api, const char *application);

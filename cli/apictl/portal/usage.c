@@ -8,14 +8,13 @@
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/listing.h"
 #include "cli/apictl/cli/table.h"
+#include "cli/apictl/cli/terminal.h"
 #include "cli/apictl/portal/session.h"
-#include "cli/apictl/top/terminal.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/map.h"
 #include "lib/json/json.h"
-#include "portal/usage/total.h"
 
 enum {
 	DEFAULT_DAYS = 30,
@@ -206,9 +205,6 @@ static bool args_check(struct cli *cli, const struct args *args, struct err *err
 	if (args->month && !clock_parse(arena_printf(cli->arena, "%s-01", args->month), &start_s))
 		return cli_misused(cli, err,
 			"--month is \"%.32s\", expected a month such as 2027-01", args->month);
-	if (args->days == 0 || args->days > TOTAL_DAYS)
-		return cli_misused(cli, err, "--days is %lld, expected 1 to %d",
-			(long long)args->days, TOTAL_DAYS);
 	if (args->output && !str_eq(args->output, "text") &&
 		!(args->month && str_eq(args->output, "csv")))
 		return cli_misused(cli, err,

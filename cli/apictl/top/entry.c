@@ -1,6 +1,6 @@
 #include "cli/apictl/top/entry.h"
 
-#include "cli/apictl/top/terminal.h"
+#include "cli/apictl/cli/terminal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

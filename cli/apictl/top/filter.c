@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "cli/apictl/top/terminal.h"
+#include "cli/apictl/cli/terminal.h"
 #include "lib/base/arena.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cli/apictl/cli/table.h"
-#include "cli/apictl/top/terminal.h"
+#include "cli/apictl/cli/terminal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

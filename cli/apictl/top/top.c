@@ -2,11 +2,11 @@
 #include <sys/ioctl.h>
 
 #include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cli/terminal.h"
 #include "cli/apictl/top/calls.h"
 #include "cli/apictl/top/report.h"
 #include "cli/apictl/top/scope.h"
 #include "cli/apictl/top/summary.h"
-#include "cli/apictl/top/terminal.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"

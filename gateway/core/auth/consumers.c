@@ -1,7 +1,7 @@
 #include "gateway/core/auth/consumers.h"
 
 #include "gateway/core/contract/field.h"
-#include "lib/api/caller/expiry.h"
+#include "lib/api/caller/admission.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -47,7 +47,7 @@ static bool claims_read(struct loader *l, const struct json *v, struct consumer 
 
 	if (!json_is_object(claims))
 		return field_bad(l, "claims", "an object");
-	ret->expires_s = expiry_of(v);
+	ret->expires_s = json_get_int(claims, EXPIRY_CLAIM, INT64_MAX);
 	json_remove(claims, EXPIRY_CLAIM);
 	json_remove(claims, EXPIRY_KEYS_CLAIM);
 	json_set_str(l->tmp, claims, "sub", ret->name);

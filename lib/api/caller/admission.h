@@ -10,6 +10,10 @@ struct arena;
 /* The audience of the portal's tokens, and of those of WSO2 API Manager up to 3.1. */
 #define SECURITY_GATEWAY_AUDIENCE "http://org.wso2.apimgt/gateway"
 
+/* The claims in which a Security's file stores a consumer's expiry; see expiry.h. */
+#define EXPIRY_CLAIM "#expires"	  /* the first second in which the keys are refused */
+#define EXPIRY_KEYS_CLAIM "#keys" /* the hashes of expired keys, which the log still names */
+
 /* A closure is the reason why a Security admits nobody. It is stored as the value of a deny entry
  * for this claim, so that a gateway which does not know closures still loads the file. Gateways log
  * the value after the Security's name. */

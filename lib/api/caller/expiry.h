@@ -9,10 +9,8 @@
 
 #include <stdint.h>
 
+#include "lib/api/caller/admission.h"
 #include "lib/base/attr.h"
-
-#define EXPIRY_CLAIM "#expires"	  /* the first second in which the keys are refused */
-#define EXPIRY_KEYS_CLAIM "#keys" /* the hashes of expired keys, which the log still names */
 
 struct arena;
 struct json;

@@ -253,7 +253,7 @@ till application ann default/store v1 1" usage store --days 30
 	refuses 'API "store" is not among' store -n other
 	refuses 'expected a month such as' --month ../apis
 	refuses 'or an earlier one' --month 2999-01
-	refuses 'expected 1 to 90' store --days 91
+	refuses 'use 1 to 90' store --days 91
 	refuses 'give either' store --month "$month"
 }
 

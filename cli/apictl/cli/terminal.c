@@ -1,4 +1,4 @@
-#include "cli/apictl/top/terminal.h"
+#include "cli/apictl/cli/terminal.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
-/* Prepares texts from the access log for printing. They come from HTTP clients, which must not be
+/* Prepares the texts of calls for printing. They come from HTTP clients, which must not be
  * able to control the terminal. Pure. */
-#ifndef CLI_APICTL_TOP_TERMINAL_H
-#define CLI_APICTL_TOP_TERMINAL_H
+#ifndef CLI_APICTL_CLI_TERMINAL_H
+#define CLI_APICTL_CLI_TERMINAL_H
 
 struct arena;
 struct json;
