@@ -70,14 +70,15 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
     )
     folder = world.folder / "readme"
     folder.mkdir()
-    with running(Issuer()) as issuer, running(Backend()) as web:
+    with running(Issuer()) as issuer:
         name = f"http://127.0.0.1:{issuer.port}"
         issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
         issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
         for theirs, ours in (
             ("https://login.example/realms/shop", name),
             ("http://orders-app:8000", "http://orders.shop:8000"),
-            ("http://web:3000", f"http://127.0.0.1:{web.port}"),
+            ("http://web:3000", "http://orders.shop:8000"),
+            ("http://products-v2", "http://orders.shop:8000"),
             ("http://products", "http://orders.shop:8000"),
             ("HASH", hashlib.sha256(b"key of acme").hexdigest()),
         ):
@@ -89,16 +90,12 @@ def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
         def status(gateway, path, audience=None):
             return get(gateway, path, audience and token(world, "P-256", "ES256", "k", iss=name, aud=audience))[0]
 
+        gateway = serve(world, folder, "--api", "site")
+        assert status(gateway, "/cart") == 200
+        gateway.stop()
         gateway = serve(world, folder, "--api", "shop")
-        calls = (
-            ("/cart", None),
-            ("/api/products/7", None),
-            ("/api/orders", None),
-            ("/api/orders", "other"),
-            ("/api/orders", "orders"),
-        )
-        assert [status(gateway, *row) for row in calls] == [200, 200, 401, 401, 200]
-        assert web.requests == 1
+        calls = ("/products/7", None), ("/orders", None), ("/orders", "other"), ("/orders", "orders")
+        assert [status(gateway, *row) for row in calls] == [200, 401, 401, 200]
         gateway.stop()
         gateway = serve(world, folder, "--api", "catalog")
         keys = "another key", *["key of acme"] * 4

@@ -24,15 +24,25 @@ block() {
 type_in() { env -C "$TMP" bash -eo pipefail -c "$(cat)"; }
 runs() { block "$1" | type_in; }
 backend
-k expose deployment products --name=web --port=80 --target-port=8080 >/dev/null
+for name in web products-v2; do k expose deployment products --name=$name --port=80 --target-port=8080 >/dev/null; done
 
 page=README.md
 block 'name: catalog' >"$TMP/catalog.yaml"
 now "the partner's fourth call gets 429" prints "$(block '200 200')" runs 'apply -f catalog.yaml'
-block 'name: shop' | sed 's/orders-app:8000/products/; s/web:3000/web/; s|backendPath: /v1|backendPath: |' >"$TMP/shop.yaml"
-k apply -f "$TMP/shop.yaml" >/dev/null
-within 180 "the list of products is public" request 200 shop /api/products
-now "and the rest of the API is not" request 401 shop /api/orders
+within 180 "the README's second version is ready" ready catalog-v2
+
+openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example -addext 'subjectAltName=DNS:*.shop.example' \
+	-keyout "$TMP/tls.key" -out "$TMP/tls.crt" 2>/dev/null
+k create secret tls shop-tls --cert="$TMP/tls.crt" --key="$TMP/tls.key" >/dev/null
+block 'name: shop' | sed 's/orders-app:8000/products/; s/web:3000/web/' | k apply -f - >/dev/null
+# status_at HOST PATH: prints the status of a call to a host of the README's gateway.
+status_at() {
+	curl -s -o /dev/null -w '%{http_code}' --max-time 5 --cacert "$TMP/tls.crt" \
+		--resolve "$1:443:$(k get sharedgateway edge -o jsonpath='{.status.endpoint}')" "https://$1$2"
+}
+within 180 "the list of products is public" prints 200 status_at api.shop.example /products
+now "and the rest of the API is not" prints 401 status_at api.shop.example /orders
+within 60 "the site has the other host" prints 200 status_at www.shop.example /products
 
 page=docs/how-to/serve-a-partner.md
 month_await
@@ -59,7 +69,7 @@ within 60 "the bill has the partner's calls" prints "^acme +consumer +$NS/catalo
 now "and the partner still calls the first version" prints "^acme +client .* $NS/catalog " usage
 block '{name: partners}' | sed 's/plan: free/&, expires: "2020-12-31"/' | k apply -f - >/dev/null
 within 30 "the key ends with the contract" prints '^HTTP/2 401' runs 'apictl wait'
-k delete api catalog catalog-v2 shop >/dev/null
+k delete api/{catalog,catalog-v2,site,shop} sharedgateway/edge >/dev/null
 
 page=README.md
 production=$NS-production
