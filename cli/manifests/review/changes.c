@@ -1,11 +1,12 @@
 #include "cli/manifests/review/changes.h"
 
-#include "cli/manifests/review/calls.h"
 #include "cli/manifests/review/configuration.h"
 #include "cli/manifests/review/ended_credentials.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/tokens.h"
+#include "cli/manifests/review/traffic/calls.h"
+#include "cli/manifests/review/traffic/limits.h"
 #include "cli/manifests/review/trusted_headers.h"
 
 void changes_of_installation(struct review *r)
@@ -27,4 +28,5 @@ void changes_of_api(struct review *r, const struct inputs *in, const struct cont
 		return;
 	calls_review(r, contract);
 	guards_review(r, in);
+	limits_review(r, in, contract);
 }

@@ -38,6 +38,26 @@ static void a_post_is_listed_if_its_body_will_be_searched(void **state UNUSED)
 	review_assert_lacks(s, "POST /b/*");
 }
 
+static void an_api_is_listed_once_if_it_will_forward_other_methods(void **state UNUSED)
+{
+	static const char *const unaffected[] = {
+		"{'path':'/a/*','open':true,'methods':['GET','POST','PUT','PATCH','DELETE','OPTIONS']}",
+		"{'path':'/a/*','open':true},{'path':'/a/admin/*','hidden':true}",
+		"{'path':'/a/*','open':true,'respond':{'status':410}}",
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	routes_set(s, "{'path':'/a/*','open':true},{'path':'/b/*','open':true}", "");
+	review_assert_has(s, WARNING "routes without methods, such as /a/*, will forward");
+	review_assert_lacks(s, "such as /b/*");
+	for (size_t i = 0; i < ARRAY_LEN(unaffected); i++) {
+		routes_set(s, unaffected[i], "");
+		review_assert_lacks(s, "error");
+		review_assert_lacks(s, "WebDAV");
+	}
+}
+
 static void each_api_with_opa_is_listed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -84,6 +104,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_parameter_is_listed_if_no_route_takes_its_decoded_path),
 		cmocka_unit_test(a_post_is_listed_if_its_body_will_be_searched),
+		cmocka_unit_test(an_api_is_listed_once_if_it_will_forward_other_methods),
 		cmocka_unit_test(each_api_with_opa_is_listed),
 		cmocka_unit_test(an_api_behind_an_undeclared_proxy_is_listed),
 		cmocka_unit_test(https_only_is_listed_behind_a_trusted_proxy),

@@ -1,4 +1,4 @@
-#include "cli/manifests/review/calls.h"
+#include "cli/manifests/review/traffic/calls.h"
 
 #include "cli/manifests/cluster.h"
 #include "cli/manifests/review/findings.h"
@@ -79,6 +79,25 @@ static void overrides_review(struct review *r, const struct probe *p)
 			p->path->template);
 }
 
+static bool path_forwards_other_methods(const struct contract_path *path)
+{
+	return path->other && !path->other->fixed_response && !path->other->is_refused;
+}
+
+/* Reports an API only once, because most of its routes usually have no methods. */
+static void other_methods_review(struct review *r, const struct contract *c)
+{
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		for (size_t i = 0; i < api->n_paths; i++)
+			if (path_forwards_other_methods(&api->paths[i])) {
+				review_possible_change(r,
+					"routes without methods, such as %.200s, will forward methods like those of WebDAV, which got 405; "
+					"if a backend must not get them, give its routes methods: [GET, POST, PUT, PATCH, DELETE, OPTIONS]",
+					api->paths[i].template);
+				return;
+			}
+}
+
 void calls_review(struct review *r, const struct contract *compiled)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -96,4 +115,5 @@ void calls_review(struct review *r, const struct contract *compiled)
 			slashes_review(r, &p);
 			overrides_review(r, &p);
 		}
+	other_methods_review(r, c);
 }
