@@ -6,6 +6,7 @@
 enum {
 	FIRST_BLOCK = 2 * 1024, /* each open call of a gateway has one */
 	LARGEST_BLOCK = 256 * 1024,
+	LARGE_ALLOCATION = LARGEST_BLOCK / 4,
 };
 
 struct block {
@@ -104,14 +105,17 @@ void arena_reset(struct arena *a)
 __attribute__((noinline)) static void *block_begin(struct arena *a, size_t want)
 {
 	size_t grown = a->blocks ? a->blocks->size * 2 : FIRST_BLOCK;
+	/* A large allocation gets its own block, so that the current one's rest is not wasted. */
+	const bool is_large = a->blocks && want >= LARGE_ALLOCATION;
+	struct block **link = is_large ? &a->blocks->next : &a->blocks;
 	struct block *b;
 
 	if (grown > LARGEST_BLOCK)
 		grown = LARGEST_BLOCK;
-	b = block_new(want > grown ? want : grown);
-	b->next = a->blocks;
+	b = block_new(is_large || want > grown ? want : grown);
+	b->next = *link;
 	b->used = want;
-	a->blocks = b;
+	*link = b;
 	return b->data;
 }
 
