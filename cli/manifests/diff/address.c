@@ -19,15 +19,21 @@ static const char *gateway_text(struct arena *a, const struct version *v)
 				 : "its own pods";
 }
 
+/* Returns a place that names the API, because a file gets only one diagnostic for each code and
+ * place. */
+static struct place api_place(struct arena *a, const struct version *v, const char *part)
+{
+	return (struct place){ .path = arena_printf(a, "API %s, %s", v->ref.name, part) };
+}
+
 /* Returns the field that causes a change: the API's own, unless a SharedGateway decides. */
 static struct place cause_of(
 	struct arena *a, const struct version *old, const struct version *fresh, const char *field)
 {
 	const bool is_member = old->shared_gateway || fresh->shared_gateway;
 
-	return (struct place){
-		.path = arena_printf(a, is_member ? "spec.sharedGateway, its %s" : "spec.%s", field)
-	};
+	return api_place(a, fresh,
+		arena_printf(a, is_member ? "spec.sharedGateway, its %s" : "spec.%s", field));
 }
 
 /* Returns whether the files have the object that sets the port and the type. */
@@ -82,19 +88,51 @@ static void types_compare(struct reader *r, const struct version *old, const str
 			name);
 }
 
-/* Returns whether calls to a host reach the API. For a wildcard, it asks for a name that no list
- * can have. */
-static bool host_is_served(const struct version *v, const struct vec *assumed, const char *host)
+/* Returns what happens to calls to a host. For a wildcard, it asks for a name that no list can
+ * have. */
+static struct host_selection host_select(
+	const struct version *v, const struct vec *assumed, const char *host)
 {
+	if (!v->shared_gateway)
+		return (struct host_selection){ 0 };
 	if (host_is_wildcard(host))
 		host = arena_printf(v->resolved->arena, "_%s", host + 1);
-	return v->shared_gateway && hosts_select(v->resolved, assumed, host).member;
+	return hosts_select(v->resolved, assumed, host);
+}
+
+static bool host_is_served(const struct version *v, const struct vec *assumed, const char *host)
+{
+	return host_select(v, assumed, host).member != NULL;
+}
+
+/* Returns whether calls to a host reach the API, either directly or after a redirect. */
+static bool host_leads_to_api(const struct version *v, const char *host)
+{
+	const struct vec *own = &v->resolved->api.hosts;
+	const char *target = host_select(v, own, host).redirect_to;
+
+	return host_is_served(v, own, target ? target : host);
+}
+
+static void redirects_compare(
+	struct reader *r, const struct version *old, const struct version *fresh)
+{
+	if (!old->shared_gateway || old->resolved->api.hosts.n == 0)
+		return;
+	const struct vec listed = gateways_spec(old->resolved, old->shared_gateway).listed_hosts;
+
+	vec_foreach (const struct host *, host, &listed)
+		if (host->redirect_to && host_leads_to_api(old, host->name) &&
+			!host_leads_to_api(fresh, host->name))
+			reader_refuse(r, "HostRemoved",
+				api_place(r->a, fresh, arena_printf(r->a, "host %s", host->name)),
+				"the host no longer redirects to the API; keep its redirect to %s in the SharedGateway until its callers have moved",
+				host->redirect_to);
 }
 
 static void hosts_compare(struct reader *r, const struct version *old, const struct version *fresh)
 {
 	const struct vec *before = &old->resolved->api.hosts, *after = &fresh->resolved->api.hosts;
-	const struct place place = { .path = "spec.hosts" };
 	struct vec both = { 0 };
 
 	vec_foreach (char *, host, before)
@@ -103,13 +141,13 @@ static void hosts_compare(struct reader *r, const struct version *old, const str
 		vec_add(r->a, &both, host);
 	vec_foreach (const char *, host, before)
 		if (host_is_served(old, &both, host) && !host_is_served(fresh, &both, host))
-			reader_refuse(r, "HostRemoved", place,
-				"API %s is no longer served at %s; keep that host in the API and in its SharedGateway until its callers have moved",
-				fresh->ref.name, host);
+			reader_refuse(r, "HostRemoved",
+				api_place(r->a, fresh, arena_printf(r->a, "host %s", host)),
+				"the API is no longer served at %s; keep that host in the API and in its SharedGateway until its callers have moved",
+				host);
 	if (before->n == 0 && after->n > 0)
-		reader_warn(r, CODE, place,
-			"API %s is now served only at its hosts and at its Service's names, so calls to any other name or to an IP address get 404; add every name that its callers use",
-			fresh->ref.name);
+		reader_warn(r, CODE, api_place(r->a, fresh, "spec.hosts"),
+			"the API is now served only at its hosts and at its Service's names, so calls to any other name or to an IP address get 404; add every name that its callers use");
 }
 
 void address_compare(struct arena *a, const struct version *old, const struct version *fresh,
@@ -123,10 +161,12 @@ void address_compare(struct arena *a, const struct version *old, const struct ve
 	const bool are_known = gateway_is_known(old) && gateway_is_known(fresh);
 
 	hosts_compare(&r, old, fresh);
+	if (are_known)
+		redirects_compare(&r, old, fresh);
 	if (moves && !(old->has_route && fresh->has_route))
-		reader_warn(&r, CODE, (struct place){ .path = "spec.sharedGateway" },
-			"API %s moves from %s to %s, so calls to its present load balancer will fail; first move its callers to an Ingress or HTTPRoute, whose host a move keeps",
-			fresh->ref.name, gateway_text(a, old), gateway_text(a, fresh));
+		reader_warn(&r, CODE, api_place(a, fresh, "spec.sharedGateway"),
+			"the API moves from %s to %s, so calls to its present load balancer will fail; first move its callers to an Ingress or HTTPRoute, whose host a move keeps",
+			gateway_text(a, old), gateway_text(a, fresh));
 	else if (moves || are_known)
 		types_compare(&r, old, fresh);
 	if (are_known)

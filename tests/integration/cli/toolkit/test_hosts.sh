@@ -32,7 +32,7 @@ test_members_conflict_only_at_a_common_host() {
 }
 
 test_diff_fails_if_an_api_loses_a_host() {
-	fails_with 1 'API apps is no longer served at api.test' compared 's/\[api.test, /[/'
+	fails_with 1 'API apps, host api.test: the API is no longer served at api.test' compared 's/\[api.test, /[/'
 	fails_with 1 'no longer served at *.apps.test' compared 's/, "\*.apps.test"\]/]/'
 	fails_with 1 'no longer served at api.test' compared 's/ {name: api.test},//'
 	fails_with 1 'no longer served at api.test' compared 's/{name: api.test/&, redirectTo: www.test/'
@@ -46,7 +46,30 @@ test_diff_fails_if_an_api_loses_a_host() {
 test_diff_warns_when_an_api_first_gets_hosts() {
 	sed 's/hosts: \[api.test[^]]*\], //' "$TMP/old.yaml" >"$TMP/before.yaml"
 	apictl diff "$TMP/before.yaml" "$TMP/old.yaml"
-	fails_with 1 'API apps is now served only at its hosts' apictl diff "$TMP/before.yaml" "$TMP/old.yaml" --strict
+	fails_with 1 'API apps, spec.hosts: the API is now served only at its hosts' apictl diff "$TMP/before.yaml" "$TMP/old.yaml" --strict
+}
+
+test_diff_reports_every_api_and_host_of_a_file() {
+	local name host
+	sed 's/edge, hosts: \[[^]]*\]/edge/' "$TMP/old.yaml" >"$TMP/before.yaml"
+	for name in site apps; do
+		fails_with 1 "API $name, spec.hosts" apictl diff "$TMP/before.yaml" "$TMP/old.yaml" --strict
+		fails_with 1 "API $name, spec.sharedGateway: the API moves" compared 's/edge/other/' --strict
+		fails_with 1 "API $name, spec.sharedGateway, its service.port" compared '1s/spec: {/&service: {port: 443}, /' --strict
+	done
+	for host in www.test admin.apps.test api.test '*.apps.test'; do
+		fails_with 1 "no longer served at $host" compared '1s/hosts: .*/hosts: [{name: new.test}]}}/'
+	done
+}
+
+test_diff_fails_if_a_redirect_no_longer_leads_to_an_api() {
+	local lost='API site, host old.test: the host no longer redirects to the API'
+	fails_with 1 "$lost" compared 's/ {name: old.test, redirectTo: www.test},//'
+	fails_with 1 "$lost" compared 's/, redirectTo: www.test//'
+	fails_with 1 "$lost" compared 's/redirectTo: www.test/redirectTo: api.test/'
+	compared 's/redirectTo: www.test/redirectTo: admin.apps.test/' --strict
+	compared 's/, redirectTo: www.test//; s/\[www.test/&, old.test/' --strict
+	compared 1,2d
 }
 
 test_explain_uses_the_host_of_a_url() {
