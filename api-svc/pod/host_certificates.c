@@ -7,12 +7,14 @@
 #include "api-svc/pod/backend_certificates.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/host.h"
+#include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/x509/cert.h"
 
 static bool secret_is_known(const struct inputs *in, const char *secret)
 {
@@ -71,6 +73,21 @@ void host_certificates_fill(const struct inputs *in, struct pod *pod)
 		pod_mount_projection(pod, POD_HOSTS_VOLUME, sources, HOST_TLS_FOLDER);
 }
 
+/* Checks a usable Secret's certificate against each host that names the Secret. */
+static struct check names_check(const struct inputs *in, const struct host_certificate *c)
+{
+	const struct vec hosts = gateways_allowed_hosts(in);
+	const char *pem = data_entry(in->arena, c->object, "tls.crt", NULL);
+
+	vec_foreach (const struct host *, host, &hosts)
+		if (str_eq(host->tls_secret, c->secret) && !cert_is_for_host(pem, host->name))
+			return check_failed(in->arena, COND_CERTIFICATES_VALID,
+				REASON_INVALID_SECRET, PATIENCE_NONE,
+				"the certificate of Secret \"%s\" is not valid for %s, so clients refuse it; add that host to the certificate, or name another Secret",
+				c->secret, host->name);
+	return CHECK_NONE;
+}
+
 static struct check secret_check(const struct inputs *in, const struct host_certificate *c)
 {
 	struct err err;
@@ -85,7 +102,7 @@ static struct check secret_check(const struct inputs *in, const struct host_cert
 		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_INVALID_SECRET,
 			PATIENCE_NONE, "Secret \"%s\" of host %s cannot be used: %s", c->secret,
 			c->host, err.msg);
-	return CHECK_NONE;
+	return names_check(in, c);
 }
 
 struct check host_certificates_check(const struct inputs *in)

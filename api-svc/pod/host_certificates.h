@@ -14,8 +14,8 @@ void host_certificates_read(struct inputs *in);
 void host_certificates_need(const struct inputs *in, struct needs *n);
 void host_certificates_fill(const struct inputs *in, struct pod *pod);
 
-/* Fails the condition CertificatesValid for a missing or broken Secret. status/expiry.h checks the
- * dates. */
+/* Fails the condition CertificatesValid for a missing or broken Secret, and for a certificate that
+ * is not for its host. status/expiry.h checks the dates. */
 struct check host_certificates_check(const struct inputs *in);
 
 #endif

@@ -268,6 +268,16 @@ const char *cert_host_find(struct arena *a, const char *pem, const char *address
 	return host;
 }
 
+bool cert_is_for_host(const char *pem, const char *host)
+{
+	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(pem, -1);
+	AUTO(x509_auto) X509 *x = in ? PEM_read_bio_X509(in, NULL, NULL, NULL) : NULL;
+	const bool matches = x && X509_check_host(x, host, 0, 0, NULL) == 1;
+
+	ERR_clear_error();
+	return matches;
+}
+
 bool der_has_public_key(const void *bytes, size_t n)
 {
 	const unsigned char *as_cert = bytes, *as_key = bytes, *as_rsa = bytes;

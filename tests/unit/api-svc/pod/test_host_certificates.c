@@ -11,21 +11,28 @@
 #define BARE "{'name':'example','tlsSecretName':'www','redirectTo':'www.example'}"
 #define API "{'name':'api.example','tlsSecretName':'api'}"
 
-/* Writes a Secret whose certificate is valid from one day to another, counted from today. */
-static const char *certificate_put(struct served *s, const char *name, int first_day, int last_day)
+/* Writes a Secret whose certificate is valid from one day to another, counted from today. The
+ * certificate's `hosts` are separated by ",DNS:". */
+static const char *secret_put(
+	struct served *s, const char *name, const char *hosts, int first_day, int last_day)
 {
 	const struct authority ca = { .common_name = "test", .seed = { 1 } };
 	struct arena *a = s->arena;
 	struct issued x;
 	struct err err;
 
-	assert_true(authority_issue(a, &ca, "www.example",
-		s->memory.now_ms / 1000 + first_day * DAY_S, last_day - first_day, &x, &err));
+	assert_true(authority_issue(a, &ca, hosts, s->memory.now_ms / 1000 + first_day * DAY_S,
+		last_day - first_day, &x, &err));
 	served_put(s, "Secret", name,
 		arena_printf(a, "'data':{'tls.crt':'%s','tls.key':'%s'}",
 			base64_encode(a, x.certificate, strlen(x.certificate)),
 			base64_encode(a, x.key, strlen(x.key))));
 	return x.certificate;
+}
+
+static const char *certificate_put(struct served *s, const char *name, int first_day, int last_day)
+{
+	return secret_put(s, name, "www.example,DNS:example,DNS:api.example", first_day, last_day);
 }
 
 static void gateway_set(struct served *s, const char *spec)
@@ -71,6 +78,33 @@ static void a_missing_or_broken_secret_holds_nothing_back(void **state UNUSED)
 	sharing_settle(s);
 	gateway_says(s, "CertificatesValid", "absent");
 	assert_string_equal(template_text(s), before);
+}
+
+static void a_certificate_must_be_for_each_host_that_names_it(void **state UNUSED)
+{
+	static const struct {
+		const char *names, *host, *says;
+	} cases[] = {
+		{ "other.example", "a.apps.example", "is not valid for www.example" },
+		{ "www.example", "a.apps.example", "is not valid for a.apps.example" },
+		{ "www.example,DNS:A.apps.example", "a.apps.example", "absent" },
+		{ "www.example,DNS:*.apps.example", "a.apps.example", "absent" },
+		{ "www.example,DNS:*.apps.example", "*.apps.example", "absent" },
+		{ "www.example,DNS:*.apps.example", "apps.example", "False InvalidSecret" },
+		{ "www.example,DNS:*.apps.example", "*.a.apps.example", "False InvalidSecret" },
+		{ "www.example,DNS:a.apps.example", "*.apps.example", "False InvalidSecret" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		secret_put(s, "www", cases[i].names, 0, 90);
+		gateway_set(s,
+			arena_printf(a, "{'hosts':[" WWW ",{'name':'%s','tlsSecretName':'www'}]}",
+				cases[i].host));
+		gateway_says(s, "CertificatesValid", cases[i].says);
+		gateway_says(s, "Ready", "True");
+	}
 }
 
 static void the_dates_of_every_host_count(void **state UNUSED)
@@ -184,6 +218,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_missing_or_broken_secret_holds_nothing_back),
+		cmocka_unit_test(a_certificate_must_be_for_each_host_that_names_it),
 		cmocka_unit_test(the_dates_of_every_host_count),
 		cmocka_unit_test(one_hosts_problem_does_not_hide_anothers_expiry),
 		cmocka_unit_test(the_gateway_waits_until_its_pods_have_a_renewed_certificate),
