@@ -121,8 +121,8 @@ static void missing_tier_is_an_obstacle(void **state)
 	assert_string_equal(
 		output, ALL_YES "policies    no    no policy for throttling tier gold\n");
 	assert_string_equal(err.msg,
-		"api \"store\" has PoliciesResolved=False (PolicyNotFound); create or correct what \"policies\" names, or "
-		"correct the tier: apictl update api store -n shop --from-file=FILE");
+		"api \"store\" has PoliciesResolved=False (PolicyNotFound); create the missing RateLimiting, or "
+		"choose another; see kubectl describe api store -n shop");
 }
 
 static void warnings_are_shown_with_their_remedy(void **state)
