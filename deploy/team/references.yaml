@@ -12,6 +12,7 @@ nameReference:
       - {kind: API, path: spec/backendSecrets}
       - {kind: API, path: spec/definition/endpointCertificates}
       - {kind: SharedGateway, path: spec/tlsSecretName}
+      - {kind: SharedGateway, path: spec/hosts/tlsSecretName}
       - {kind: Security, path: spec/certificate}
       - {kind: Security, path: spec/credentials}
       - {kind: Security, path: spec/sharedKey/secret}

@@ -25,6 +25,7 @@ MENTION = re.compile("|".join([*TARGETS, "Securities", "(?i:secret|configmap)"])
 NO_REFERENCES = {
     "deploy.dockerImage",
     "deploy.name",
+    "hosts",
     "parentRef.namespace",
     "parentRef.sectionName",
     "secretNamespace",
