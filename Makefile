@@ -164,9 +164,9 @@ $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): tests/runner.c
 # Optimising a test file takes longer than running it. The code under test is still optimised.
 $(call obj,$(UNIT) $(INTEGRATION)): TEST_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
-$B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c))) $(gateway_test_obj)
+$B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c)))
 $B/tests/integration-tests: $(call obj,$(INTEGRATION) $(GOLDEN))
-$B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_obj) $(service_obj) $B/libcore.a $B/libgateway.a
+$B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_obj) $(gateway_test_obj) $(service_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(LINK_TEST) -Wl,--export-dynamic-symbol='tests_*',--export-dynamic-symbol=watcher_main \
