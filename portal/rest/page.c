@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "lib/base/arena.h"
-#include "lib/base/integer.h"
 #include "lib/base/percent.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -19,12 +18,14 @@ enum {
 static bool query_number_read(struct txn *t, const char *name, size_t otherwise, size_t *ret)
 {
 	const char *text = web_get(&t->request->query, name);
-	int64_t n = 0;
+	char *end;
+	long n;
 
 	*ret = otherwise;
 	if (str_empty(text))
 		return true;
-	if (!integer_parse(span_of(text), 0, INT64_MAX, &n)) {
+	n = strtol(text, &end, 10);
+	if (*end || n < 0) {
 		fault_reply(t, 400, "%s is \"%.50s\", expected a number of 0 or more", name, text);
 		return false;
 	}
