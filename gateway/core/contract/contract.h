@@ -13,20 +13,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "gateway/core/contract/backends.h"
 #include "gateway/core/contract/limits.h"
+#include "gateway/core/contract/lists.h"
 #include "gateway/core/contract/script.h"
+#include "gateway/core/contract/securities.h"
 #include "gateway/schema/violation.h"
 #include "lib/base/attr.h"
-#include "lib/base/vec.h"
 
 struct arena;
 struct err;
 struct json;
-struct signature_key;
-struct contract_target;
 struct backend_path;
 struct backend_rivals;
-struct claim_rule;
 struct contract_authorization;
 struct contract_body;
 struct contract_cors;
@@ -35,7 +34,6 @@ struct contract_mcp;
 struct contract_parameter;
 struct contract_schema;
 struct header_rules;
-struct login;
 struct source_ranges;
 
 enum {
@@ -67,16 +65,6 @@ const char *method_name(enum method m);
 enum method method_parse(
 	const char *name, size_t n); /* exact, upper case; METHOD_OTHER if unknown */
 
-/* A key that signatures are verified with. The algorithm is the key's, not the token's. */
-struct contract_key {
-	const char *id;	    /* sha256 of the public key's DER, hex: names it in logs and metrics */
-	const char *pem;    /* SubjectPublicKeyInfo */
-	int64_t not_before; /* seconds; validity of the certificate the key came from; 0, 0: no
-			       dates known */
-	int64_t not_after;
-	struct signature_key *verifies; /* filled by the loader */
-};
-
 /* What a contract may hold at most. The compiler checks the same bounds with better messages. */
 enum {
 	CONTRACT_MAX_APIS = 1000,
@@ -104,171 +92,6 @@ enum {
 	CONTRACT_MIN_RSA_BITS = 2048,
 };
 
-/* A caller needs all of them: see auth/claim_rule.h. */
-struct claim_rules {
-	struct claim_rule *at;
-	size_t n;
-};
-
-/* One trusted issuer of tokens: entry of a Security of type JWT. */
-struct contract_issuer {
-	const char *security; /* name of the Security it came from */
-	const char *issuer;
-	const char *audience; /* may be NULL; see issuer_accepts_audience */
-	bool validate_subscription;
-	bool proxy_verifies_binding; /* the claim cnf is not checked */
-	struct contract_key *keys;   /* at least one, unless there is a URL or a shared key */
-	size_t n_keys;
-	const char *jwks_url;	/* where further keys are published; NULL: nowhere */
-	bool uses_discovery;	/* that URL is the OpenID configuration, which names the real one */
-	const char *jwks_ca;	/* PEM: what the certificate there has to lead to; NULL: to what a
-				   backend's may */
-	const char *shared_key; /* its name in the Security's file, or NULL for public keys */
-	bool ignores_iss;	/* only with a shared key. `issuer` is the Security's name then */
-	struct claim_rules claims;
-	const char *scope_prefix; /* before the scopes that clients should request; NULL: none */
-	bool needs_deny_list;	  /* its tokens are refused while the Security's file is missing */
-	bool is_only_in_rules;	  /* see contract_operation.has_rule_security */
-};
-
-struct contract_words {
-	const char **at;
-	size_t n;
-};
-
-/* One place of a backend. */
-struct contract_target {
-	const char *url; /* as written: scheme://host[:port][/path] */
-	bool tls;
-	const char *host;
-	uint16_t port;
-	const char *authority; /* for "Host": with the port, unless it is the scheme's own */
-	const char *path;      /* "" or "/x": put before the forwarded path */
-	const struct contract_scheme *key_manager; /* its certificate is checked as where that
-						      scheme asks; NULL: a backend's */
-	/* contract_override sets these two, which are never written. */
-	bool is_local;	     /* its host is loopback, or a name without a domain */
-	bool routes_by_host; /* it could send a call with another Host to another application */
-	const struct login *client; /* has the client certificate; NULL: none. Never written */
-};
-
-/* Splits and checks an absolute http or https URL. User info, query, fragment, dot segments are
- * refused. */
-bool contract_target_parse(
-	struct arena *a, const char *url, struct contract_target *ret, struct err *err) MUST_CHECK;
-
-struct contract_codes {
-	uint16_t *at; /* statuses of HTTP */
-	size_t n;
-};
-
-/* When calls mostly fail, none are made for a while. */
-struct contract_breaker {
-	uint32_t window_ms; /* what is looked at: the last window_ms, in steps of bucket_ms */
-	uint32_t bucket_ms;
-	uint32_t volume;  /* calls in the window below which it never opens */
-	uint32_t percent; /* of failures above which it opens */
-	uint32_t reset_ms;
-	struct contract_codes codes; /* count as failures, besides no answer at all */
-	uint32_t
-		in_a_row; /* not 0: so many failures open it, instead of the window. Not in files */
-};
-
-/* See upstream/ejection.h. */
-struct contract_ejection {
-	uint32_t failures;
-	uint32_t seconds;
-};
-
-/* See upstream/affinity.h. */
-struct contract_affinity {
-	enum limit_per per; /* the value that is hashed, or LIMIT_PER_NOTHING for a cookie */
-	const char *name;   /* the cookie, the claim, or the header in lower case */
-	const char *list;   /* identifies the endpoint within its API, across edits */
-	const char *alias;  /* optional: a second identity, for a `list` that is a position */
-};
-
-/* Requests with this header go to one URL of an endpoint, whatever the weights. */
-struct contract_when {
-	uint32_t url;	    /* index into the endpoint's */
-	const char *header; /* in lower case */
-	const char *value;  /* NULL: any */
-};
-
-/* A backend as operations name it: one place or several. */
-struct contract_endpoint {
-	const char *name; /* "inventory_prod": what environment variables call it; see endpoint.h */
-	const char **urls; /* at least one, at most CONTRACT_MAX_TARGETS */
-	size_t n_urls;
-	const char *first_url; /* the same as the file has them */
-	struct contract_words further_urls;
-	uint32_t *weights;	     /* one for each URL; 0 drains it */
-	size_t n_weights;	     /* 0: the URLs have equal shares */
-	struct contract_when *whens; /* the first that matches applies */
-	size_t n_whens;
-	bool failover;	     /* the first that works; else all in turn */
-	uint32_t timeout_ms; /* 0: 60 s */
-	uint32_t retries;    /* further attempts, besides those that several places bring */
-	struct contract_codes retry_codes;
-	struct contract_breaker *breaker;	   /* NULL: none */
-	struct contract_ejection *ejection;	   /* NULL: none */
-	struct contract_affinity *affinity;	   /* NULL if sessions are not sticky */
-	const char *username;			   /* NULL: the backend asks for no credentials */
-	const char *password;			   /* NULL: given at run time */
-	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a
-						      backend. One has one URL */
-	struct vec logins; /* struct login *: those that list one of its URLs. Never written */
-	size_t *targets;   /* filled by the loader: indices into contract.targets, by url */
-};
-
-/* A Security of another type than JWT. What proves its users is no part of a contract: see
- * credentials.h. */
-enum scheme_type {
-	SCHEME_BASIC,
-	SCHEME_OAUTH, /* opaque tokens, which a key manager is asked about */
-	SCHEME_API_KEY,
-};
-
-enum key_place {
-	KEY_NOWHERE, /* other types of scheme */
-	KEY_IN_HEADER,
-	KEY_IN_QUERY,
-	KEY_IN_COOKIE,
-};
-
-struct contract_scheme {
-	enum scheme_type type;
-	const char *security;		    /* its name: also that of its credentials */
-	struct contract_target key_manager; /* SCHEME_OAUTH: what is asked about tokens, */
-	bool is_soap;			    /* by soap.h, else by RFC 7662 */
-	bool has_exact_url;	     /* the key manager's URL keeps its query and last slash */
-	const char *request_target;  /* for that URL; filled by the loader */
-	const char *audience;	     /* SCHEME_OAUTH; NULL: not checked */
-	bool proxy_verifies_binding; /* SCHEME_OAUTH: the response's cnf is not checked */
-	/* SCHEME_OAUTH: the key manager as the Security's file names it, or NULL if unknown. */
-	const char *endpoint;
-	enum key_place in;
-	const char *name;      /* SCHEME_API_KEY: of that header, lower case, or parameter */
-	const char *cookie;    /* the document's spelling of a cookie, if it differs from name */
-	bool has_consumers;    /* SCHEME_API_KEY: for people and the portal; its file decides */
-	bool is_only_in_rules; /* see contract_operation.has_rule_security */
-};
-
-/* Where a request has an API key. The members are those of struct contract_scheme. */
-struct key_location {
-	enum key_place in;
-	const char *name;
-	const char *cookie;
-};
-
-static inline struct key_location scheme_key_location(const struct contract_scheme *s)
-{
-	return (struct key_location){ s->in, s->name, s->cookie };
-}
-
-/* "basic" … */
-const char *scheme_type_name(enum scheme_type t);
-
 /* Paths are compared decoded. Both checks want the decoded form: segments that are not empty, not
  * "." or "..", without backslash, semicolon, control character. "" is a base path, "/" a template.
  * In a template "{name}" stands for a segment or for a part of one, and a last "*" for any rest,
@@ -285,19 +108,6 @@ bool contract_template_takes_rest(const char *path, uint32_t spanning);
 /* The template with its parameter names left out: "/p/{id}" → "/p/{}". Equal shapes match the same
  * paths. */
 char *contract_template_shape(struct arena *a, const char *path);
-
-/* One scheme of one entry of OpenAPI's `security`. Entries are alternatives. An entry needs all of
- * its API keys, and one of its other schemes, since those share a header. */
-struct contract_requirement {
-	uint32_t
-		entry; /* its requirements stand together; entries with nothing but keys are last */
-	size_t *issuers; /* a part of the operation's, as are the schemes */
-	size_t n_issuers;
-	size_t *schemes;
-	size_t n_schemes;
-	struct contract_words scopes;
-	bool is_key; /* filled by the loader: schemes[0] is an API key */
-};
 
 /* How validation treats read-only members in a request. */
 enum read_only_mode {
@@ -503,15 +313,6 @@ struct contract_cors {
 	int64_t max_age_s;	       /* of a preflight's result; -1 leaves it to the browser */
 	bool credentials;	       /* never together with the origin "*" */
 	bool has_default_headers;      /* only for the compiler, which adds the API's credentials */
-};
-
-/* What backends are told about callers; see assertion.h. */
-struct contract_assertion {
-	const char *issuer;
-	struct contract_words audience;
-	const char *dialect;		  /* "http://wso2.org/claims" */
-	struct contract_words restricted; /* claims of callers that are not repeated */
-	uint32_t lifetime_s;
 };
 
 enum client_cert {
