@@ -85,14 +85,12 @@ static void diagnostics_copy(struct reader *r, const struct vec *list)
 	struct toolkit_diagnostics *to = r->diagnostics;
 
 	vec_foreach (const struct toolkit_diagnostic *, d, list) {
-		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
+		struct toolkit_diagnostic *copy = reader_copy(r, d);
 
-		*copy = *d;
 		copy->document = r->document;
 		if (d->refuses_edits && !r->is_accepted_revision)
 			copy->severity = TOOLKIT_ERROR;
 		*(copy->severity == TOOLKIT_ERROR ? &to->errors : &to->warnings) += 1;
-		vec_add(r->a, &to->list, copy);
 	}
 }
 

@@ -171,20 +171,24 @@ const char *reader_text(struct reader *r, const struct json *v)
 	return json_str(v) ? json_str(v) : yaml_written(r->lines, v);
 }
 
+struct toolkit_diagnostic *reader_copy(struct reader *r, const struct toolkit_diagnostic *d)
+{
+	struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
+
+	*copy = *d;
+	copy->document = arena_dup(r->a, *d->document ? d->document : r->document);
+	copy->file = arena_dup(r->a, d->file);
+	copy->path = arena_dup(r->a, d->path);
+	copy->message = arena_dup(r->a, d->message);
+	vec_add(r->a, &r->diagnostics->list, copy);
+	return copy;
+}
+
 void reader_add_all(struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings)
 {
-	vec_foreach (const struct toolkit_diagnostic *, d, &more->list) {
-		if (!with_warnings && d->severity != TOOLKIT_ERROR)
-			continue;
-		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
-
-		*copy = *d;
-		copy->document = arena_dup(r->a, *d->document ? d->document : r->document);
-		copy->file = arena_dup(r->a, d->file);
-		copy->path = arena_dup(r->a, d->path);
-		copy->message = arena_dup(r->a, d->message);
-		vec_add(r->a, &r->diagnostics->list, copy);
-	}
+	vec_foreach (const struct toolkit_diagnostic *, d, &more->list)
+		if (with_warnings || d->severity == TOOLKIT_ERROR)
+			(void)reader_copy(r, d);
 	r->diagnostics->errors += more->errors;
 	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }

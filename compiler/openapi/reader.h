@@ -57,8 +57,11 @@ void reader_refuse_edit(struct reader *r, const char *code, struct place p, cons
 /* Adds a note about the document or field at p. Unlike a warning, a note fails no strict check. */
 void reader_note(struct reader *r, struct place p, const char *text);
 
-/* Copies diagnostics into the reader's arena and list. Those that name no document get the
- * reader's. */
+/* Copies a diagnostic into the reader's arena and list, without counting it, and returns the copy.
+ * If it names no document, the copy names the reader's. */
+struct toolkit_diagnostic *reader_copy(struct reader *r, const struct toolkit_diagnostic *d);
+
+/* Copies diagnostics in the same way, and adds their counts. */
 void reader_add_all(struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings);
 
 /* These functions return whether a code has been reported, so that a warning is not repeated for
