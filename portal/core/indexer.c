@@ -349,35 +349,44 @@ void indexer_each_tagged(
 	}
 }
 
-struct tag_count {
-	size_t n;
-	const struct item *last; /* an object may have a tag twice */
-};
-
-struct map indexer_count_tags(const struct indexer *x, struct arena *a)
+struct map indexer_group_by_tag(const struct indexer *x, struct arena *a)
 {
-	struct map counts = { 0 };
+	struct map by_tag = { 0 };
 
-	for (const struct item *it = x->items; it; it = it->hh.next)
+	for (struct item *it = x->items; it; it = it->hh.next)
 		for (size_t i = 0; i < it->n_tags; i++) {
-			struct tag_count *count = map_get(&counts, MAP_KEY(it->tags[i]));
+			struct vec *items = map_get(&by_tag, MAP_KEY(it->tags[i]));
 
-			if (!count) {
-				count = arena_alloc(a, sizeof(*count));
-				map_set(a, &counts, MAP_KEY(it->tags[i]), count);
+			if (!items) {
+				items = arena_alloc(a, sizeof(*items));
+				map_set(a, &by_tag, MAP_KEY(it->tags[i]), items);
 			}
-			count->n += count->last != it;
-			count->last = it;
+			/* An object may have a tag twice. */
+			if (items->n == 0 || items->at[items->n - 1] != it)
+				vec_add(a, items, it);
 		}
-	return counts;
+	return by_tag;
 }
 
-size_t indexer_tag_count(const struct map *counts, const char *tag)
+static struct vec items_with_tag(const struct map *by_tag, uint64_t hash)
+{
+	const struct vec *items = map_get(by_tag, MAP_KEY(hash));
+
+	return items ? *items : (struct vec){ 0 };
+}
+
+size_t indexer_count_tagged(const struct map *by_tag, const char *tag, const char *other_tag)
 {
 	const uint64_t hash = tag_hash(tag);
-	const struct tag_count *count = map_get(counts, MAP_KEY(hash));
+	size_t n = items_with_tag(by_tag, hash).n;
 
-	return count ? count->n : 0;
+	if (!other_tag)
+		return n;
+	const struct vec others = items_with_tag(by_tag, tag_hash(other_tag));
+
+	vec_foreach (const struct item *, it, &others)
+		n += !item_has_tag(it, hash);
+	return n;
 }
 
 size_t indexer_count(const struct indexer *x)

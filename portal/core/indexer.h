@@ -60,9 +60,11 @@ void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, vo
 void indexer_each_tagged(
 	const struct indexer *x, const char *tag, const char *except, indexer_fn *fn, void *arg);
 
-/* Counts the objects with each tag in one pass. indexer_tag_count reads the result. */
-struct map indexer_count_tags(const struct indexer *x, struct arena *a);
-size_t indexer_tag_count(const struct map *counts, const char *tag);
+/* Groups the objects by their tags in one pass. The result is valid until the cache changes. */
+struct map indexer_group_by_tag(const struct indexer *x, struct arena *a);
+
+/* Counts the objects in that result that have either tag. `other_tag` may be NULL. */
+size_t indexer_count_tagged(const struct map *by_tag, const char *tag, const char *other_tag);
 
 /* These functions return the keys of all groups (const char *), oldest first or sorted by
  * indexer_group_compare. The lists are valid until the next change. */

@@ -29,34 +29,25 @@ enum {
 
 /* ---- the list ---- */
 
-static bool subscriber_count(void *arg, const char *text UNUSED, size_t n UNUSED)
+static struct json *managed_view(struct txn *t, const struct entry *e, const struct map *by_tag)
 {
-	++*(int64_t *)arg;
-	return true;
-}
+	const size_t n = indexer_count_tagged(by_tag, application_subscriber_tag(t->arena, e->id),
+		e->other_id ? application_subscriber_tag(t->arena, e->other_id) : NULL);
 
-static struct json *managed_view(struct txn *t, const struct entry *e, const struct map *counts)
-{
-	const char *tag = application_subscriber_tag(t->arena, e->id);
-	int64_t n = (int64_t)indexer_tag_count(counts, tag);
-
-	if (e->other_id)
-		indexer_each_tagged(t->portal->applications,
-			application_subscriber_tag(t->arena, e->other_id), tag, subscriber_count,
-			&n);
 	return json_format(t->arena,
 		"{'id':%s,'title':%s,'version':%s,'gateway':%s,'state':%s,'sunset':%l,'subscribers':%l}",
-		e->id, e->title, e->version, e->gateway, lifecycle_name(e->state), e->sunset_s, n);
+		e->id, e->title, e->version, e->gateway, lifecycle_name(e->state), e->sunset_s,
+		(int64_t)n);
 }
 
 void site_managed(struct txn *t)
 {
 	const struct vec entries = apis_managed(t);
-	const struct map counts = indexer_count_tags(t->portal->applications, t->arena);
+	const struct map by_tag = indexer_group_by_tag(t->portal->applications, t->arena);
 	struct json *list = json_array(t->arena);
 
 	vec_foreach (const struct entry *, e, &entries)
-		json_add(list, managed_view(t, e, &counts));
+		json_add(list, managed_view(t, e, &by_tag));
 	web_reply_json(t->arena, &t->response, 200, json_format(t->arena, "{'apis':%j}", list));
 }
 

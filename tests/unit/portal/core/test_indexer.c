@@ -49,13 +49,16 @@ static void each_cached_object_counts_once_for_a_tag(void **state)
 
 	tagged_put(*state, x, "both", "orders", "stock");
 	tagged_put(*state, x, "twice", "orders", "orders");
+	tagged_put(*state, x, "other", "stock", "prices");
 	tagged_put(*state, x, "removed", "stock", "bills");
 	indexer_remove(x, "shop", "removed");
-	const struct map counts = indexer_count_tags(x, *state);
+	const struct map by_tag = indexer_group_by_tag(x, *state);
 
-	assert_int_equal(indexer_tag_count(&counts, "orders"), 2);
-	assert_int_equal(indexer_tag_count(&counts, "stock"), 1);
-	assert_int_equal(indexer_tag_count(&counts, "bills"), 0);
+	assert_int_equal(indexer_count_tagged(&by_tag, "orders", NULL), 2);
+	assert_int_equal(indexer_count_tagged(&by_tag, "prices", NULL), 1);
+	assert_int_equal(indexer_count_tagged(&by_tag, "bills", NULL), 0);
+	assert_int_equal(indexer_count_tagged(&by_tag, "orders", "stock"), 3);
+	assert_int_equal(indexer_count_tagged(&by_tag, "bills", "stock"), 2);
 	indexer_free(x);
 }
 
