@@ -21,8 +21,8 @@ struct explained {
 	const struct contract *contract; /* as a gateway loads it */
 	const struct contract_api *api;
 	const struct contract_operation *compiled; /* NULL if the operation is hidden */
-	const struct verdict *call; /* NULL: the question is about the operation as a whole */
-	struct map *root_values;    /* struct merged, by row: the operations of m share them */
+	const struct verdict *call;		   /* NULL if the whole operation is explained */
+	struct map *root_values; /* struct merged, by row: the operations of m share them */
 };
 
 struct line_writer {

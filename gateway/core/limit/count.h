@@ -10,10 +10,10 @@ struct share;
 /* Where requests are counted; shared by all workers of a gateway. */
 struct core_counters {
 	struct window_table *table;
-	void (*lock)(void *arg); /* NULL: nobody else uses the table */
+	void (*lock)(void *arg); /* NULL if nobody else uses the table */
 	void (*unlock)(void *arg);
 	void *arg;
-	struct share *share; /* with other replicas; NULL: there are none */
+	struct share *share; /* NULL if there are no other replicas */
 
 	/* These keep the members of a shared gateway apart. */
 	const unsigned char *secret; /* for hashing keys; NULL selects the table's */
