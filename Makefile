@@ -192,8 +192,8 @@ $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 
 .PHONY: unit-program unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
 unit-program: $B/tests/unit-tests
-# The longest test starts first, so that the others run beside it.
-unit: $(filter %/released/test_cluster.c.log,$(UNIT_LOGS)) $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
+# The longest tests start first, so that the others run beside them.
+unit: $(filter $B/tests/unit/released/%,$(UNIT_LOGS)) $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
 	$(Q)$(count) -v all=1

@@ -28,7 +28,7 @@ for contract in tests/golden/toolkit/*/contract.json; do
 	compile "${folder##*/}" "$documents" "$conf"
 done
 
-RECORD=$name $B/tests/unit-tests tests/unit/released/test_cluster.c
+RECORD=$name $B/tests/unit-tests tests/unit/released/test_messages.c
 # Private keys stay out of the repository: the operator issues the gateways' certificates again.
 sed -i -E 's/,"tls\.(crt|key)":"[^"]*"//g' "tests/released/$name"/{building,settled}.json
 # The samples' contracts and images, from what api-svc gave to their builds and pods.

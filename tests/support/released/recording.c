@@ -1,5 +1,6 @@
 #include "tests/support/released/recording.h"
 
+#include <dirent.h>
 #include <stdlib.h>
 
 #include "cli/manifests/files.h"
@@ -216,4 +217,24 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
 			resume(s, x);
 	return file;
+}
+
+int recording_test_each(const struct CMUnitTest *tests, size_t n_tests)
+{
+	struct dirent **entries = NULL;
+	const int n = scandir(RECORDINGS, &entries, NULL, alphasort);
+	int failed = 0;
+	int versions = 0;
+
+	for (int i = 0; i < n; i++) {
+		recording.version = entries[i]->d_name;
+		if (entries[i]->d_type == DT_DIR && recording.version[0] != '.') {
+			failed += _cmocka_run_group_tests(
+				recording.version, tests, n_tests, NULL, NULL);
+			versions++;
+		}
+		free(entries[i]);
+	}
+	free(entries);
+	return failed > 0 || versions == 0;
 }

@@ -18,6 +18,13 @@ extern struct recording {
 	bool (*publish)(void *self, const struct bus_message *m, struct err *err);
 } recording;
 
+struct CMUnitTest;
+
+#define SIMULATED(test) cmocka_unit_test_setup_teardown(test, recording_setup, recording_teardown)
+
+/* Runs the tests once for each release. Returns 0 if there is one, and all tests have passed. */
+int recording_test_each(const struct CMUnitTest *tests, size_t n_tests);
+
 int recording_setup(void **state);
 int recording_teardown(void **state);
 void recording_run_for(struct sim *s, int64_t us);
