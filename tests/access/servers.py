@@ -2,7 +2,6 @@
 
 import json
 import os
-import socket
 import ssl
 import subprocess
 import tempfile
@@ -123,14 +122,10 @@ class Servers:
         """Acts as builder-svc. Without the event, api-svc finds the result only five seconds later."""
         ref = b"".join(protobuf_field(n, text.encode()) for n, text in enumerate(("API", namespace, name), 1))
         message = protobuf_field(1, ref)  # ImageReady of proto/bus.proto
-        login = json.dumps({"user": "builder-svc", "pass": os.environ["BUILDER_SVC_PASSWORD"], "verbose": False})
-        head = f"CONNECT {login}\r\nPUB build.result.image-ready.{namespace}.{name} {len(message)}\r\n"
-        url = urlsplit(os.environ["NATS_URL"])
-        with socket.create_connection((url.hostname, url.port), self.timeout) as bus, bus.makefile("rb") as lines:
-            lines.readline()  # INFO
-            bus.sendall(head.encode() + message + b"\r\nPING\r\n")
-            if (reply := lines.readline()) != b"PONG\r\n":
-                raise SystemExit(f"the bus refused image-ready: {reply}")
+        login = {"NATS_USER": "builder-svc", "NATS_PASSWORD": os.environ["BUILDER_SVC_PASSWORD"]}
+        subject = f"build.result.image-ready.{namespace}.{name}"
+        command = ["nats", "--no-context", "publish", "--quiet", "--force-stdin", subject]
+        subprocess.run(command, input=message, env=os.environ | login, timeout=self.timeout, check=True)
 
     # ---- the API server ----
 
