@@ -88,7 +88,7 @@ portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 
 .PHONY: all
 all: services tools ## build everything: services, apictl, toolkit, gateway
-services: $(SERVICES:%=$B/bin/%) $B/bin/portal-svc $B/bin/bus-access
+services: $(SERVICES:%=$B/bin/%) $B/bin/portal-svc $B/bin/portal-launcher $B/bin/bus-access
 tools: $B/bin/apictl $(PLUGINS:%=$B/bin/%) $B/man/apictl.1 $B/bin/toolkit gateway
 .PHONY: services tools gateway toolchain
 toolchain:
@@ -119,8 +119,10 @@ $B/bin/$1: $B/obj/$2/main.o $$(call obj,$$(call src,$2)) $B/libcore.a $B/libgate
 endef
 $(foreach p,$(SERVICES) bus-access,$(eval $(call program,$p,$p)))
 $(eval $(call program,portal-svc,portal/server))
+$(eval $(call program,portal-launcher,portal/launcher))
 $(eval $(call program,apictl,cli/apictl))
 $B/bin/portal-svc: $(portal_obj)
+$B/bin/portal-launcher: $(call obj,portal/server/nginx_lock.c)
 $B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) $(addprefix portal/core/,catalog.c entry.c identity.c indexer.c override.c override_annotations.c))
 # deploy/dist/apictl.sh builds STATIC_LIBRARIES. lib/bus/tls_guard.c wraps the functions in STATIC_WRAPPED.
 STATIC_WRAPPED := SSL_set_fd SSL_read SSL_write SSL_get_error

@@ -22,6 +22,7 @@ BEGIN {
 	may["api-svc"] = "lib/ compiler gateway/core/auth/backend_jwt.h gateway/core/contract/ gateway/core/http/members.h gateway/core/http/source_ranges.h gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h gateway/core/auth/jwt/jwks.h"
 	may["watcher"] = may["bus-access"] = "lib/"
 	may["portal/server"] = "lib/ portal/ gateway/core/contract/"
+	may["portal/launcher"] = "portal/server/nginx_lock.h"
 	may["portal/web"] = "lib/base lib/json"
 	may["portal/core"] = "lib/base lib/json lib/api lib/plan/reasons.h lib/kube/ops.h portal/web gateway/core/auth/live/"
 	may["portal/keys"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/jwt/ portal/core"

@@ -163,7 +163,7 @@ spec:
     spec:
       serviceAccountName: portal-svc
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 20
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -217,7 +217,7 @@ spec:
             capabilities: {drop: [ALL]}
         - name: nginx
           image: 172.30.0.1:5000/portal:latest
-          command: [/usr/sbin/nginx, -c, /etc/portal/nginx.conf, -e, stderr]
+          command: [/usr/bin/portal-launcher, /usr/sbin/nginx, -c, /etc/portal/nginx.conf, -e, stderr]
           ports:
             - {name: https, containerPort: 9443}
             - {name: https-gateway, containerPort: 8243}

@@ -27,6 +27,7 @@
 #include "portal/server/events.h"
 #include "portal/server/fetch.h"
 #include "portal/server/mailer.h"
+#include "portal/server/nginx_lock.h"
 #include "portal/server/outbox.h"
 #include "portal/server/routes.h"
 #include "portal/server/status.h"
@@ -46,7 +47,9 @@ enum {
 	TURN_MS = 1000, /* the longest wait of an idle loop */
 	BUSY_MS = 5,	/* the poll interval while requests wait for the API server */
 	METRICS_EVERY_US = 5 * 1000 * 1000,
-	/* The time to drain requests after SIGTERM, which is less than the pod's grace period. */
+	/* After SIGTERM, the portal serves until nginx has ended, and then drains its own requests.
+	 * Together, these limits are less than the pod's grace period. */
+	NGINX_WAIT_US = 16 * 1000 * 1000,
 	DRAIN_US = 8 * 1000 * 1000,
 	METRICS_MAX = 64 * 1024,
 	WATCHES = 5,
@@ -350,6 +353,15 @@ static void loop_run_once(struct serving *s)
 	publish_metrics(s);
 }
 
+/* nginx still accepts requests after SIGTERM: see portal/launcher/main.c. */
+static void nginx_outlast(struct serving *s)
+{
+	const int64_t end_us = now_us(s) + NGINX_WAIT_US;
+
+	while (nginx_lock_is_held() && now_us(s) < end_us)
+		loop_run_once(s);
+}
+
 /* Drains the requests in progress at shutdown. New connections go to other replicas. */
 static void requests_drain(struct serving *s)
 {
@@ -457,8 +469,10 @@ int portal_main(int argc, char **argv)
 		log_error("cannot start", kv_str("err", err.msg));
 	while (ok && !signals_stop_requested())
 		loop_run_once(&s);
-	if (s.server)
+	if (s.server) {
+		nginx_outlast(&s);
 		requests_drain(&s);
+	}
 	close_all(&s);
 	return ok ? 0 : 1;
 }

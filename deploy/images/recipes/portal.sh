@@ -3,6 +3,7 @@
 recipe_portal() {
 	local file pages=$REPO/portal/site/pages
 	rootfs_program "$1" "$B/bin/portal-svc"
+	rootfs_program "$1" "$B/bin/portal-launcher"
 	rootfs_nginx "$1"
 	rootfs_file "$1" "$REPO/portal/server/nginx.conf" /etc/portal/nginx.conf
 	rootfs_file "$1" "$REPO/portal/server/ipv6.conf" /etc/portal/ipv6.conf
