@@ -36,7 +36,10 @@ static void add(struct arena *a, const struct json *object, struct vec *ret)
 	}
 	if (findings_fatal(&f))
 		return;
-	l->alias = rate_limiting_alias(a, l->object.policy.name);
+	/* The name of a plan identifies its shared counters, so an alias would double the quota. */
+	if (l->object.list != POLICY_SUBSCRIPTION ||
+		l->object.policy.counting != POLICY_COUNTS_TOGETHER)
+		l->alias = rate_limiting_alias(a, l->object.policy.name);
 	l->created = json_get_str(json_get(object, "metadata"), "creationTimestamp");
 	vec_add(a, ret, l);
 }

@@ -25,7 +25,7 @@ struct world;
 struct live {
 	struct rate_limiting object;
 	const char *created;	    /* RFC 3339, in UTC; NULL: not known */
-	const char *alias;	    /* name up to the first "-"; NULL: the name has none */
+	const char *alias;	    /* name up to the first "-"; NULL if it has no alias */
 	const struct live *lost_to; /* whose that short name is; NULL: this one's */
 };
 

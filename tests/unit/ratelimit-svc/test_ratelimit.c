@@ -148,6 +148,25 @@ static void a_short_name_passes_on_when_its_first_goes(void **state UNUSED)
 	assert_string_equal(json_get_str(p->status, "alias"), "five");
 }
 
+/* With the alias "pro", this plan would also replace the last limits of a deleted plan "pro". */
+static void a_plan_that_counts_together_has_only_one_name(void **state UNUSED)
+{
+	for (int is_shared = 0; is_shared < 2; is_shared++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct test_world *t = test_world_new(a);
+
+		test_world_add(t,
+			arena_printf(a,
+				"{kind: RateLimiting, metadata: {name: pro-plus, namespace: online}, "
+				"spec: {type: subscription, timeUnit: month, requestCount: {limit: 5}, countTogether: %s}}",
+				is_shared ? "true" : "false"));
+		const char *policies = document(t, "pro-plus");
+
+		assert_non_null(strstr(policies, "\\\"pro-plus\\\":"));
+		assert_int_equal(strstr(policies, "\\\"pro\\\":") == NULL, is_shared);
+	}
+}
+
 static bool asks_for(
 	const struct test_world *t, enum kind kind, const char *name, enum ref_role role)
 {
@@ -272,6 +291,7 @@ int main(void)
 		cmocka_unit_test(who_had_the_short_name_keeps_it_though_an_older_one_claims_it),
 		cmocka_unit_test(a_full_name_goes_before_a_short_one),
 		cmocka_unit_test(a_short_name_passes_on_when_its_first_goes),
+		cmocka_unit_test(a_plan_that_counts_together_has_only_one_name),
 		cmocka_unit_test(one_that_lost_its_short_name_looks_again_when_the_first_changes),
 		cmocka_unit_test(the_keepers_config_map_stands_in_for_it_as_a_rival),
 		cmocka_unit_test(only_the_oldest_records_the_document),
