@@ -140,38 +140,22 @@ static void guarded_read(struct arena *a, const struct toolkit_inputs *target, s
 	g->is_valid = release_read(a, &inputs, &g->release);
 }
 
-static bool rule_is_recorded(const struct guarded *g, const struct json *rule)
+bool restored_rule_is_new(const void *rules, const struct guard *g, const struct model_rule *rule)
 {
-	json_foreach (item, g->rules)
-		if (json_equal(json_get(item, "match"), json_get(rule, "match")) &&
-			json_equal(guard_value(item, g->guard), guard_value(rule, g->guard)))
-			return true;
-	return false;
-}
-
-static bool entry_is_decided(const struct guarded *g, const struct guard_pair *pair,
-	const struct guard *lost, const char *name)
-{
-	vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
-		if (!rule_is_recorded(g, rule->place.at) &&
-			rule_decides_entry(pair->lax_model->reader.a, pair->lax, rule, lost, name))
-			return true;
-	return false;
+	json_foreach (item, rules)
+		if (json_equal(json_get(item, "match"), json_get(rule->place.at, "match")) &&
+			json_equal(guard_value(item, g), guard_value(rule->place.at, g)))
+			return false;
+	return true;
 }
 
 /* Returns whether `lax` lacks an entry of the guard's field that no new rule changes or lifts. */
 static bool entry_is_lost(const struct guarded *g, const struct guard_pair *pair)
 {
-	for (const struct guard *lost = NULL; (lost = guard_next_weakened(pair, lost));) {
-		if (!lost->entries || !str_eq(lost->field, g->guard->field))
-			continue;
-		const struct vec names = lost->entries->list_lost(pair->lax_model->reader.a,
-			lost->entries, &pair->strict->contract, &pair->lax->contract);
-
-		vec_foreach (const char *, name, &names)
-			if (!entry_is_decided(g, pair, lost, name))
-				return true;
-	}
+	for (const struct guard *lost = NULL; (lost = guard_next_weakened(pair, lost));)
+		if (lost->entries && str_eq(lost->field, g->guard->field) &&
+			entry_find_undecided(pair, lost, restored_rule_is_new, g->rules))
+			return true;
 	return false;
 }
 
@@ -188,7 +172,7 @@ static bool guard_is_lost(const struct guarded *g, const struct routed_operation
 
 	if (!guard_find_rule(strict->op, field, member))
 		return false;
-	if (present && !rule_is_recorded(g, present->place.at))
+	if (present && restored_rule_is_new(g->rules, g->guard, present))
 		return g->is_valid && entry_is_lost(g, &pair);
 	return g->is_valid ? guard_find_weakened(&pair) != NULL : !present;
 }

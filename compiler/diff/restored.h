@@ -9,6 +9,7 @@
 #include "compiler/toolkit.h"
 
 struct guard;
+struct model_rule;
 struct routed_operation;
 
 /* Returns the record for these rules of spec.operations. It keeps the guards of the earlier record
@@ -20,6 +21,9 @@ struct json *restored_record_make(
  * documents cannot be read, those are all. */
 struct vec restored_list(
 	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest);
+
+/* Returns whether no rule in the JSON list `rules` has the same match and value of the guard. */
+bool restored_rule_is_new(const void *rules, const struct guard *g, const struct model_rule *rule);
 
 /* Adds the guard, with the value from the operation's rules, to a rule for that operation alone.
  * `rules` has such rules by the names of their operations. */

@@ -95,10 +95,18 @@ static bool field_is_own(const struct guard_pair *pair, const char *field, const
 	return rule && rule_states(rule, field, member) && !operation_has_rule(pair->strict, rule);
 }
 
+struct lift {
+	const struct guard_pair *pair;
+	enum lifting how;
+};
+
 static bool rule_may_lift(
-	const struct guard_pair *pair, enum lifting how, const struct model_rule *rule)
+	const void *arg, const struct guard *g UNUSED, const struct model_rule *rule)
 {
-	switch (how) {
+	const struct lift *lift = arg;
+	const struct guard_pair *pair = lift->pair;
+
+	switch (lift->how) {
 	case LIFT_NEVER:
 		break;
 	case LIFT_BY_OWN_FIELD:
@@ -114,34 +122,13 @@ static bool rule_may_lift(
 	return false;
 }
 
-/* Returns an entry of the guard that `lax` lacks, and that it neither changes nor lifts on purpose.
- * Returns NULL if there is none. */
-static const char *entry_find_unlifted(
-	const struct guard_pair *pair, enum lifting how, const struct guard *g)
-{
-	struct arena *a = pair->lax_model->reader.a;
-	const struct vec lost =
-		g->entries->list_lost(a, g->entries, &pair->strict->contract, &pair->lax->contract);
-
-	vec_foreach (const char *, name, &lost) {
-		bool is_decided = false;
-
-		vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
-			is_decided |= rule_decides_entry(a, pair->lax, rule, g, name) &&
-				      rule_may_lift(pair, how, rule);
-		if (!is_decided)
-			return name;
-	}
-	return NULL;
-}
-
 static bool guard_is_lifted(const struct guard_pair *pair, enum lifting how, const struct guard *g)
 {
 	const struct model_rule *rule = guard_find_rule(pair->lax, g->field, g->member);
 	const char *field = guard_field(g);
 
 	if (g->entries)
-		return !entry_find_unlifted(pair, how, g);
+		return !entry_find_undecided(pair, g, rule_may_lift, &(struct lift){ pair, how });
 	switch (how) {
 	case LIFT_NEVER:
 		break;
@@ -166,7 +153,8 @@ static const char *loss_describe(
 	if (!g->entries)
 		return g->find_lacking(pair);
 	return entry_describe(pair->lax_model->reader.a, g->entries,
-		entry_find_unlifted(pair, relations[relation].lifting, g));
+		entry_find_undecided(pair, g, rule_may_lift,
+			&(struct lift){ pair, relations[relation].lifting }));
 }
 
 /* Returns whether the guard closes a route for all calls, which then only decides what happens to

@@ -34,6 +34,26 @@ bool rule_decides_entry(struct arena *a, const struct model_operation *op,
 	return g->entries->is_lifted(value) || g->entries->is_named(a, value, name);
 }
 
+const char *entry_find_undecided(const struct guard_pair *pair, const struct guard *g,
+	bool (*counts)(const void *arg, const struct guard *g, const struct model_rule *rule),
+	const void *arg)
+{
+	struct arena *a = pair->lax_model->reader.a;
+	const struct vec lost =
+		g->entries->list_lost(a, g->entries, &pair->strict->contract, &pair->lax->contract);
+
+	vec_foreach (const char *, name, &lost) {
+		bool is_decided = false;
+
+		vec_foreach (const struct model_rule *, rule, &pair->lax->rules)
+			is_decided |= rule_decides_entry(a, pair->lax, rule, g, name) &&
+				      counts(arg, g, rule);
+		if (!is_decided)
+			return name;
+	}
+	return NULL;
+}
+
 bool rule_is_for_one(const struct model_operation *op, const struct model_rule *rule)
 {
 	return !rule->is_for_all && rule->operations.n <= 1 + op->twins.n;

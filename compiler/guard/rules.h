@@ -17,6 +17,12 @@ bool operation_is_in_maintenance(const struct model_operation *op);
 bool rule_decides_entry(struct arena *a, const struct model_operation *op,
 	const struct model_rule *rule, const struct guard *g, const char *name);
 
+/* Returns an entry of the guard that `lax` lacks, and that none of its rules for which `counts` is
+ * true changes or lifts. Returns NULL if there is none. */
+const char *entry_find_undecided(const struct guard_pair *pair, const struct guard *g,
+	bool (*counts)(const void *arg, const struct guard *g, const struct model_rule *rule),
+	const void *arg);
+
 /* Returns whether a rule of the operation matches no other. It counts the matches, because a
  * gateway gets every `match` as a list of routes. */
 bool rule_is_for_one(const struct model_operation *op, const struct model_rule *rule);

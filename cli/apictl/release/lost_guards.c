@@ -15,8 +15,8 @@ struct comparison {
 	struct arena *a;
 	const struct json *source_rules;
 	const struct routed_operation *tested; /* with the source's rules */
-	const struct model_operation *op;      /* with the target's rules */
-	struct json *advice;		       /* see restored_rule_extend */
+	struct guard_pair pair; /* `strict` is the tested one, and `lax` has the target's rules */
+	struct json *advice;	/* see restored_rule_extend */
 };
 
 /* Returns the rules without the settings that are no guards, which may not fit the target. */
@@ -54,27 +54,30 @@ static struct release tested_read(
 }
 
 /* Returns the rule of spec.operations that decides the guard, or NULL. */
-static const struct json *written_rule(const struct model_operation *op, const struct guard *g)
+static const struct model_rule *written_rule(
+	const struct model_operation *op, const struct guard *g)
 {
 	const struct model_rule *rule = guard_find_rule(op, g->field, g->member);
 
-	return rule && !rule->is_derived ? rule->place.at : NULL;
+	return rule && !rule->is_derived ? rule : NULL;
 }
 
-/* Returns whether a rule of the target states the guard's field. A rule that the source has, too,
- * is no decision about this operation, because a narrower one may override it there. */
+/* A rule that the source has, too, is no decision about this operation, because a narrower one may
+ * override it there. */
+static bool rule_is_deliberate(
+	const void *source_rules, const struct guard *g, const struct model_rule *rule)
+{
+	return !rule->is_derived && restored_rule_is_new(source_rules, g, rule);
+}
+
+/* Returns whether rules of the target state the guard's field, and each of its lost entries. */
 static bool guard_is_decided(const struct comparison *c, const struct guard *g)
 {
-	const struct json *own = written_rule(c->op, g);
+	const struct model_rule *own = written_rule(c->pair.lax, g);
 
-	if (!own)
-		return false;
-	json_foreach (rule, c->source_rules)
-		if (json_equal(json_get(rule, "match"), json_get(own, "match")) &&
-			json_equal(json_path(rule, g->field, g->member, NULL),
-				json_path(own, g->field, g->member, NULL)))
-			return false;
-	return true;
+	return own && rule_is_deliberate(c->source_rules, g, own) &&
+	       !(g->entries &&
+		       entry_find_undecided(&c->pair, g, rule_is_deliberate, c->source_rules));
 }
 
 static void guard_advise(const struct comparison *c, const struct guard *g)
@@ -87,7 +90,7 @@ static void guard_advise(const struct comparison *c, const struct guard *g)
  * not list separately. Only a rule for this operation alone decides that for all of them. */
 static void credentials_advise(const struct comparison *c, const struct guard *lost)
 {
-	if (guard_is_decided(c, lost) && guard_is_set_alone(c->op, lost->field, NULL))
+	if (guard_is_decided(c, lost) && guard_is_set_alone(c->pair.lax, lost->field, NULL))
 		return;
 	for (size_t i = 0; guard_at(i); i++)
 		if (guard_at(i)->flags & GUARD_OF_CREDENTIALS)
@@ -111,16 +114,16 @@ struct vec lost_guards_find(struct arena *a, const struct toolkit_inputs *served
 	struct vec messages = { 0 };
 
 	vec_foreach (const struct routed_operation *, o, &added) {
-		const struct comparison c = { scratch, source_rules,
-			map_get(&tested.by_key, o->key), o->op, json_object(scratch) };
+		const struct routed_operation *same = map_get(&tested.by_key, o->key);
 
 		/* Routes are the target's own, and no part of the release. */
-		if (!c.tested || o->op->route || operation_stays_closed(o->op))
+		if (!same || o->op->route || operation_stays_closed(o->op))
 			continue;
-		const struct guard_pair pair = { c.tested->model, o->model, c.tested->op, o->op,
-			&promoted->settings };
+		const struct comparison c = { scratch, source_rules, same,
+			{ same->model, o->model, same->op, o->op, &promoted->settings },
+			json_object(scratch) };
 
-		for (const struct guard *g = NULL; (g = guard_next_weakened(&pair, g));)
+		for (const struct guard *g = NULL; (g = guard_next_weakened(&c.pair, g));)
 			if (g->flags & GUARD_OF_CREDENTIALS && !o->op->secured)
 				credentials_advise(&c, g);
 			else

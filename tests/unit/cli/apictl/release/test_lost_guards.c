@@ -141,6 +141,40 @@ static void only_a_rule_that_the_source_lacks_is_deliberate(void **state UNUSED)
 	}
 }
 
+static void a_rule_of_the_target_decides_only_the_entries_that_it_names(void **state UNUSED)
+{
+	static const struct {
+		const char *source;
+		const char *target;
+		bool is_refused;
+	} cases[] = {
+		{ "claims: {tenant: [test], roles: [admin]}", "claims: {tenant: [live]}", true },
+		{ "claims: {tenant: [test]}", "claims: {tenant: [live]}", false },
+		{ "claims: {roles: [admin]}", "claims: {}", false },
+		{ "sourceRanges: {allow: [10.0.0.0/8]}", "sourceRanges: {deny: [9.0.0.0/8]}",
+			true },
+		{ "sourceRanges: {allow: [10.0.0.0/8]}", "sourceRanges: {allow: [9.0.0.0/8]}",
+			false },
+		{ "headers: {request: {remove: [X-Role]}}",
+			"headers: {request: {set: {X-Env: live}}}", true },
+		{ "headers: {request: {remove: [X-Role]}}",
+			"headers: {request: {set: {X-Role: user}}}", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *source = arena_printf(a, REFUNDS("%s"), cases[i].source);
+		const char *target = arena_printf(a, ALL("%s"), cases[i].target);
+		const char *advice = advice_for(a, source, target);
+
+		if ((advice != NULL) != cases[i].is_refused)
+			fail_msg("%s gives the advice %s", target, advice);
+		if (advice)
+			assert_null(
+				advice_for(a, source, arena_printf(a, "%s, %s", target, advice)));
+	}
+}
+
 static void a_guard_that_the_source_lifts_is_not_missed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -155,6 +189,7 @@ int main(void)
 		cmocka_unit_test(each_guard_is_missed_and_no_other_setting),
 		cmocka_unit_test(equal_rules_pass_and_one_added_rule_is_enough),
 		cmocka_unit_test(only_a_rule_that_the_source_lacks_is_deliberate),
+		cmocka_unit_test(a_rule_of_the_target_decides_only_the_entries_that_it_names),
 		cmocka_unit_test(a_guard_that_the_source_lifts_is_not_missed),
 	};
 
