@@ -52,13 +52,20 @@ static bool entry_intersect(
 			return false;
 		e->audience = named->audience;
 	}
-	if (json_len(named->claims) == 0 || claims_error(a, named->claims))
+	/* Malformed claims add no requirement, but still withdraw the values that they omit. */
+	const bool may_add = json_len(named->claims) > 0 && !claims_error(a, named->claims);
+
+	if (!may_add && !e->claims)
 		return true;
 	struct json *claims = e->claims ? json_dup(a, e->claims) : json_object(a);
 
 	json_foreach (wanted, named->claims) {
 		const char *name = json_key(wanted);
-		struct json *values = values_intersect(a, json_get(e->claims, name), wanted);
+		const struct json *last = json_get(e->claims, name);
+
+		if (!json_is_array(wanted) || (!last && !may_add))
+			continue;
+		struct json *values = values_intersect(a, last, wanted);
 
 		if (json_len(values) == 0)
 			return false;
