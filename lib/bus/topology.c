@@ -67,7 +67,20 @@ static const char *string_list(struct arena *a, const char *const *texts)
 	return list;
 }
 
-static const char *stream_config(struct arena *a, const struct stream *s, struct bus_size size)
+/* Keeps the stream's present limit if a smaller one would delete messages now or soon. `info`
+ * describes the existing stream, and may be NULL. */
+static int64_t stream_max_bytes(
+	const struct stream *s, struct bus_size size, const struct json *info)
+{
+	const int64_t wanted = s->max_bytes * size.volume_gib;
+	const int64_t present = json_get_int(json_get(info, "config"), "max_bytes", 0);
+	const int64_t used = json_get_int(json_get(info, "state"), "bytes", 0);
+
+	return present > wanted && used > wanted / 2 ? present : wanted;
+}
+
+static const char *stream_config(
+	struct arena *a, const struct stream *s, struct bus_size size, const struct json *info)
 {
 	const int64_t deduplication_s =
 		str_eq(s->name, BUS_STREAM_USAGE) ? USAGE_DEDUPLICATION_S : DEDUPLICATION_S;
@@ -78,7 +91,7 @@ static const char *stream_config(struct arena *a, const struct stream *s, struct
 		"\"max_age\":%" PRId64 ",\"max_msg_size\":%d,\"duplicate_window\":%" PRId64 ","
 		"\"num_replicas\":%d,\"allow_direct\":true}",
 		s->name, string_list(a, s->subjects), s->discard, s->per_subject,
-		s->max_bytes * size.volume_gib, s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE,
+		stream_max_bytes(s, size, info), s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE,
 		deduplication_s * NS_PER_S, size.replicas);
 }
 
@@ -95,19 +108,18 @@ static bool ensure_stream(struct bus *b, const struct stream *s, struct bus_size
 	int64_t *ret_code, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *config = stream_config(a, s, size);
+	const struct json *info = NULL;
+	const bool exists = link_ask_api(
+		b, a, arena_printf(a, "$JS.API.STREAM.INFO.%s", s->name), "", &info, ret_code, err);
 	const struct json *answer;
 
+	forget_beyond(b, s, json_get_int(json_get(info, "state"), "last_seq", 0));
 	/* The server reserves storage for a stream that is to be created, even if it exists. */
-	if (link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.UPDATE.%s", s->name), config,
-		    &answer, ret_code, err)) {
-		forget_beyond(b, s, json_get_int(json_get(answer, "state"), "last_seq", 0));
-		return true;
-	}
-	forget_beyond(b, s, 0);
-	return *ret_code == STREAM_UNKNOWN &&
-	       link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.CREATE.%s", s->name), config,
-		       &answer, ret_code, err);
+	return (exists || *ret_code == STREAM_UNKNOWN) &&
+	       link_ask_api(b, a,
+		       arena_printf(
+			       a, "$JS.API.STREAM.%s.%s", exists ? "UPDATE" : "CREATE", s->name),
+		       stream_config(a, s, size, info), &answer, ret_code, err);
 }
 
 /* The first other stream that has some of its subjects; NULL: the server does not say. */

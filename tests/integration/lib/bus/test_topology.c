@@ -2,6 +2,7 @@
  * release has left there. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/bus/store.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
 #include "tests/support/bus.h"
@@ -110,6 +111,34 @@ static void usage_pushes_no_other_event_out(void **state)
 	assert_int_equal(messages_in(*state, "EVT"), events);
 }
 
+static int64_t limit_after(struct bus *admin, int volume_gib, const char *stream)
+{
+	struct bus_stream_state s;
+	struct err err;
+
+	assert_true(bus_ensure_topology(admin, (struct bus_size){ 1, volume_gib }, &err));
+	assert_true(bus_stream_state(admin, stream, &s, &err));
+	return s.max_bytes;
+}
+
+/* An upgrade may omit BUS_VOLUME_GIB. */
+static void a_smaller_volume_shrinks_only_the_streams_that_lose_nothing(void **state)
+{
+	MEMORY(a);
+	enum {
+		MESSAGE_BYTES = 60 * 1000
+	};
+	const char *text = arena_printf(a, "%*s", MESSAGE_BYTES, "");
+	const int64_t n = limit_after(*state, 1, "WORK") / MESSAGE_BYTES + 1;
+	const int64_t events_limit = limit_after(*state, 1, "EVT");
+
+	assert_int_equal(limit_after(*state, 2, "EVT"), 2 * events_limit);
+	for (int i = 0; i < n; i++)
+		publishes(*state, arena_printf(a, "cr.api.shop.store-%d", i), text, NULL);
+	assert_int_equal(limit_after(*state, 1, "EVT"), events_limit);
+	assert_int_equal(messages_in(*state, "WORK"), n);
+}
+
 static void a_consumer_that_cannot_be_updated_is_made_anew(void **state)
 {
 	MEMORY(a);
@@ -155,6 +184,7 @@ int main(void)
 			a_stream_of_another_name_that_has_our_subjects_is_named_and_wakes_go_on),
 		ON_A_SERVER(without_its_own_subjects_nobody_is_woken_and_that_is_said),
 		ON_A_SERVER(usage_pushes_no_other_event_out),
+		ON_A_SERVER(a_smaller_volume_shrinks_only_the_streams_that_lose_nothing),
 		ON_A_SERVER(a_consumer_that_cannot_be_updated_is_made_anew),
 		ON_A_SERVER(a_released_consumer_gets_shared_gateways_and_loses_no_message),
 	};
