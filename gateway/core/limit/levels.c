@@ -10,7 +10,8 @@
 #include "lib/base/str.h"
 
 enum {
-	PER_TEXTS = 2, /* of a key: the value and its issuer */
+	PER_TEXTS = 2,	  /* of a key: the value and its issuer */
+	CACHED_KEYS = 61, /* a prime, because addresses select the slot */
 };
 
 /* Distinguishes the keys of limits on cost, so that no edit turns stored bytes into cost. */
@@ -32,6 +33,13 @@ enum level {
 	LEVEL_USER = 'u',
 	LEVEL_SHARED_CONSUMER = 'c',
 	LEVEL_SHARED_APPLICATION = 'n',
+};
+
+struct cached_key {
+	const struct limit *limit;
+	const void *owner; /* the API or the operation that has the limit */
+	enum level level;
+	struct window_key key;
 };
 
 /* Only as much as distinguishes it from the gateway's other documents, so that edits keep the
@@ -58,7 +66,8 @@ static struct span *shapes_make(struct arena *a, const struct contract_api *api)
 struct level_texts level_texts_make(struct arena *a, const struct contract *c)
 {
 	const struct level_texts t = { arena_alloc(a, c->n_apis * sizeof(*t.documents)),
-		arena_alloc(a, c->n_apis * sizeof(struct span *)) };
+		arena_alloc(a, c->n_apis * sizeof(struct span *)),
+		arena_alloc(a, CACHED_KEYS * sizeof(*t.keys)) };
 
 	for (size_t i = 0; i < c->n_apis; i++) {
 		t.documents[i] = span_of(document_name(a, c, i));
@@ -88,6 +97,21 @@ static struct window_key key_hash(
 	}
 	siphash(is_shared ? l->counters->plans_secret : l->counters->secret, bytes, size, hash);
 	return (struct window_key){ hash[0], hash[1] };
+}
+
+/* Works like key_hash, for texts that only the contract determines. The cache is direct-mapped. */
+static struct window_key key_hash_cached(
+	const struct levels *l, struct cached_key wanted, const struct span *texts, size_t n)
+{
+	const uintptr_t slot = (uintptr_t)wanted.limit + (uintptr_t)wanted.owner + wanted.level;
+	struct cached_key *cached = &l->texts->keys[slot % CACHED_KEYS];
+
+	if (cached->limit != wanted.limit || cached->owner != wanted.owner ||
+		cached->level != wanted.level) {
+		wanted.key = key_hash(l, wanted.level, texts, n);
+		*cached = wanted;
+	}
+	return cached->key;
 }
 
 /* Without the names of parameters, so that a new name keeps the count. template is the
@@ -211,6 +235,16 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 
 	if (!condition_holds(limit, &l->facts))
 		return;
+	if (limit->per == LIMIT_PER_NOTHING && !l->is_former) {
+		struct cached_key wanted = {
+			.limit = limit, .owner = l->verdict->api, .level = level
+		};
+
+		if (refusal == REFUSAL_OPERATION_LIMIT)
+			wanted.owner = l->verdict->operation;
+		add(l, refusal, limit, key_hash_cached(l, wanted, texts, n));
+		return;
+	}
 	if (is_anonymous) {
 		/* The address stands in the issuer's place, so that it equals no claim. */
 		texts[n++] = span_of("");

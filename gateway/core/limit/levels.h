@@ -24,6 +24,7 @@
 #include "gateway/core/limit/count.h"
 #include "gateway/core/verdict.h"
 
+struct cached_key;
 struct token;
 
 /* A consumer that has a plan. Its key may have come beside a token. */
@@ -51,10 +52,12 @@ struct caller {
 	struct planned_consumer consumer;
 };
 
-/* The parts of keys that come from a contract. Both arrays have an element for each of its APIs. */
+/* The parts of keys that come from a contract. The first two arrays have an element for each of its
+ * APIs. */
 struct level_texts {
-	struct span *documents; /* the document's name in keys */
-	struct span **shapes;	/* its paths without the names of parameters */
+	struct span *documents;	 /* the document's name in keys */
+	struct span **shapes;	 /* its paths without the names of parameters */
+	struct cached_key *keys; /* a cache of the keys that do not depend on the caller */
 };
 
 struct levels {

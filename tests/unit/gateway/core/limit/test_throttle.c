@@ -60,19 +60,24 @@ static void free_core(void *core)
 	core_free(core);
 }
 
-static struct core *gateway(struct arena *a)
+static struct core *gateway_with(struct arena *a, const struct json *documents)
 {
 	struct err err;
 	char *key = test_key_json(a, test_key(0), 0, 0);
 	struct json *root = json_format(a,
 		"{'version':1,'apis':%j,'issuers':[{'security':'s','issuer':'iss','validateSubscription':false,"
 		"'keys':[%j]}],'endpoints':[{'url':'http://h'}],'limits':%j,'settings':%j}",
-		json_format(a, apis), json_parse(a, key, strlen(key), &err), json_format(a, limits),
+		documents, json_parse(a, key, strlen(key), &err), json_format(a, limits),
 		json_format(a, settings));
 	struct core *core = core_new(a_contract(a, json_text(a, root)), NULL);
 
 	arena_defer(a, free_core, core);
 	return core;
+}
+
+static struct core *gateway(struct arena *a)
+{
+	return gateway_with(a, json_format(a, apis));
 }
 
 struct headers {
@@ -162,6 +167,29 @@ static void operations_of_one_path_are_counted_apart(void **state)
 	(void)state;
 	passes(core, "/plain/three", NULL, 3, 900802);
 	assert_int_equal(ask(core, METHOD_PUT, "/plain/three", NULL, NULL, NOW), 200);
+}
+
+/* There are more operations than places in the cache of keys. */
+static void many_operations_with_one_tier_are_counted_apart(void **state UNUSED)
+{
+	const int n = 200;
+	struct json *paths = json_array(a);
+
+	for (int i = 0; i < n; i++)
+		json_add(paths, json_format(a,
+					"{'template':%s,'operations':[{'method':'GET','id':%s," OPEN
+					",'tier':'three'}]}",
+					arena_printf(a, "/%d", i), arena_printf(a, "get%d", i)));
+	struct core *core = gateway_with(a,
+		json_format(a,
+			"[{'title':'Many','version':'1','basePath':'/many','authHeader':'authorization','paths':%j}]",
+			paths));
+
+	for (int round = 0; round < 4; round++)
+		for (int i = 0; i < n; i++)
+			assert_int_equal(ask(core, METHOD_GET, arena_printf(a, "/many/%d", i), NULL,
+						 arena_printf(a, "192.0.2.%d", i), NOW),
+				round < 3 ? 200 : 900802);
 }
 
 static void an_api_has_its_limit_for_all_operations(void **state)
@@ -537,6 +565,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(an_operation_has_its_limit_for_all_callers),
 		TEST(operations_of_one_path_are_counted_apart),
+		TEST(many_operations_with_one_tier_are_counted_apart),
 		TEST(an_api_has_its_limit_for_all_operations),
 		TEST(the_fault_is_the_originals),
 		TEST(a_tier_without_a_policy_refuses),
