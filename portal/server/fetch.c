@@ -105,7 +105,8 @@ static void send_request(const struct fetcher *x, struct arena *a, struct txn_fe
 	const int64_t since_us = x->clock.monotonic_us(x->clock.self);
 	/* The default headers. The second slot is for Authorization, and NULL ends the list. */
 	const char *headers[] = { "Accept: application/json", NULL, NULL };
-	const struct http_request q = { .whom = f->url,
+	/* Messages omit the query, which can have an API key. */
+	const struct http_request q = { .whom = arena_dupn(a, f->url, strcspn(f->url, "?")),
 		.url = f->url,
 		.method = f->method,
 		.head = str_eq(f->method, "HEAD"),

@@ -51,6 +51,28 @@ static void response_serves_again_until_it_is_too_old(void **state)
 	fetcher_free(x);
 }
 
+/* The reason is logged, and an API may take its key in the query. */
+static void reason_of_a_failure_omits_the_query(void **state UNUSED)
+{
+	static const struct http_step steps[] = {
+		{ .expect = "GET /", .status = 200, .body = "" }
+	};
+	const struct http_script server = http_play(steps, ARRAY_LEN(steps));
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct fetcher *x = fetcher_new(clock_real());
+	const struct fetch_ops ops = fetch_ops(x);
+	struct txn_fetch f = { .plain_http = true,
+		.console_user = "ann",
+		.url = arena_printf(a, "http://127.0.0.1:%d/orders?key=secret", server.port) };
+
+	assert_int_equal(ask(a, x, &server, 0).status, 200);
+	http_stop(&server);
+	ops.fetch(ops.self, a, &f);
+	fetcher_free(x);
+	assert_non_null(strstr(f.body, "/orders"));
+	assert_null(strstr(f.body, "secret"));
+}
+
 struct call {
 	struct arena *arena;
 	struct fetch_ops ops;
@@ -117,6 +139,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(response_serves_again_until_it_is_too_old),
+		cmocka_unit_test(reason_of_a_failure_omits_the_query),
 		cmocka_unit_test(slow_console_calls_block_neither_sign_in_nor_other_users),
 	};
 
