@@ -2,6 +2,10 @@
 import { el, show } from './dom.js';
 import { get, portal } from './server.js';
 
+// A proxy in front may also serve plain HTTP, where no sign-in works, but the form would send the password unencrypted.
+// The server does not redirect, because a proxy behind a load balancer that ends TLS reports plain HTTP, too.
+if (!isSecureContext) location.protocol = 'https:';
+
 function apply(settings) {
 	const { name, logo, logoDark, icon, links, guides } = settings;
 	const footer = document.querySelector('body > footer');

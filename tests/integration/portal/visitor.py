@@ -1,10 +1,14 @@
 """A visitor reads the reference and the company's pages. visitor.sh runs it."""
 
+import http.server
 import json
 import os
 import pathlib
 import shlex
+import socket
+import ssl
 import subprocess
+import threading
 
 import yaml
 from devportal import ADDRESS, PORTAL, Person, assert_no_errors, curl, run
@@ -12,6 +16,7 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 MAX_CATALOGUE_BYTES = 300_000
+TLS_HANDSHAKE = b"\x16"
 OWN = "document.title='owned'"
 HOSTILE = (
     f'Hostile <script>{OWN}</script> <img src="/devportal/raw.png" onerror="{OWN}"> <form><input type="password"></form>\n\n'
@@ -451,6 +456,32 @@ def wide_logo_leaves_room_for_the_menu(person: Person) -> None:
         person.driver.save_screenshot(str(pathlib.Path(os.environ["SHOTS"], f"wide-logo-{width}.png")))
 
 
+class Ingress(http.server.BaseHTTPRequestHandler):
+    """Serves the portal with and without TLS. It uses one port for both, because a test has no ports 80 and 443."""
+
+    def setup(self) -> None:
+        if self.request.recv(1, socket.MSG_PEEK) == TLS_HANDSHAKE:
+            context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+            context.load_cert_chain(f"{os.environ['TMP']}/front/tls.crt", f"{os.environ['TMP']}/front/tls.key")
+            self.request = context.wrap_socket(self.request, server_side=True)
+        super().setup()
+
+    def do_GET(self) -> None:
+        self.wfile.write(subprocess.check_output(["curl", "-ski", "--http1.0", PORTAL + self.path]))
+
+
+def password_form_leaves_plain_http(person: Person) -> None:
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Ingress) as proxy:
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        form = f"wso2apim:{proxy.server_port}/auth/password?to=/devportal/"
+        person.driver.get(f"http://{form}")
+        person.wait("the same address with HTTPS", lambda driver: driver.current_url == f"https://{form}")
+        person.see("Nordlicht", "header")
+        person.see("Password", "label")
+        person.go("/devportal/")
+        proxy.shutdown()
+
+
 def visitor(person: Person) -> None:
     document = yaml.safe_load((pathlib.Path(__file__).parent / "data/ferry.yaml").read_text(encoding="utf-8"))
     publish(person, "ferry", document, category="Travel")
@@ -479,6 +510,7 @@ def visitor(person: Person) -> None:
         read_optional_field,
         read_brand,
         wide_logo_leaves_room_for_the_menu,
+        password_form_leaves_plain_http,
     ):
         step(person)
 
