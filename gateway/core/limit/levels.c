@@ -10,8 +10,9 @@
 #include "lib/base/str.h"
 
 enum {
-	PER_TEXTS = 2,	  /* of a key: the value and its issuer */
-	CACHED_KEYS = 61, /* a prime, because addresses select the slot */
+	PER_TEXTS = 2, /* of a key: the value and its issuer */
+	CACHED_KEYS = 61,
+	SLOT_STRIDE = 4, /* between the cached keys of neighbouring APIs or operations */
 };
 
 /* Distinguishes the keys of limits on cost, so that no edit turns stored bytes into cost. */
@@ -37,7 +38,8 @@ enum level {
 
 struct cached_key {
 	const struct limit *limit;
-	const void *owner; /* the API or the operation that has the limit */
+	const struct contract_api *api;
+	const struct contract_operation *operation; /* NULL for a limit of the whole API */
 	enum level level;
 	struct window_key key;
 };
@@ -99,15 +101,17 @@ static struct window_key key_hash(
 	return (struct window_key){ hash[0], hash[1] };
 }
 
-/* Works like key_hash, for texts that only the contract determines. The cache is direct-mapped. */
+/* Works like key_hash, for texts that only the contract determines. The cache is direct-mapped. Its
+ * slots do not depend on addresses, so that the profile of a release is the same in every build. */
 static struct window_key key_hash_cached(
 	const struct levels *l, struct cached_key wanted, const struct span *texts, size_t n)
 {
-	const uintptr_t slot = (uintptr_t)wanted.limit + (uintptr_t)wanted.owner + wanted.level;
-	struct cached_key *cached = &l->texts->keys[slot % CACHED_KEYS];
+	const size_t owner = wanted.operation ? l->contract->n_apis + wanted.operation->number
+					      : (size_t)(wanted.api - l->contract->apis);
+	struct cached_key *cached = &l->texts->keys[(owner * SLOT_STRIDE + l->n) % CACHED_KEYS];
 
-	if (cached->limit != wanted.limit || cached->owner != wanted.owner ||
-		cached->level != wanted.level) {
+	if (cached->limit != wanted.limit || cached->level != wanted.level ||
+		cached->api != wanted.api || cached->operation != wanted.operation) {
 		wanted.key = key_hash(l, wanted.level, texts, n);
 		*cached = wanted;
 	}
@@ -237,11 +241,11 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 		return;
 	if (limit->per == LIMIT_PER_NOTHING && !l->is_former) {
 		struct cached_key wanted = {
-			.limit = limit, .owner = l->verdict->api, .level = level
+			.limit = limit, .api = l->verdict->api, .level = level
 		};
 
 		if (refusal == REFUSAL_OPERATION_LIMIT)
-			wanted.owner = l->verdict->operation;
+			wanted.operation = l->verdict->operation;
 		add(l, refusal, limit, key_hash_cached(l, wanted, texts, n));
 		return;
 	}
