@@ -63,7 +63,7 @@ class Issuer:
 
     def sign(self, algorithm: str, claims: dict[str, Any]) -> dict[str, str]:
         """Returns the header with a token."""
-        parts = {"alg": algorithm, "typ": "JWT"}, {"aud": "shop", "iat": 1799999000, "exp": 1900000000} | claims
+        parts = {"alg": algorithm, "typ": "JWT"}, {"aud": "shop", "iat": 1799999000, "exp": 4100000000} | claims
         text = ".".join(base64url(json.dumps(part).encode()) for part in parts)
         if algorithm == "HS256":
             signature = hmac.digest(SHARED_KEY.encode(), text.encode(), "sha256")
@@ -175,7 +175,7 @@ def credentials() -> dict[str, Any]:
     key = base64.b64encode(SHARED_KEY.encode()).decode()
     consumers = [{"name": k[-9:], "keySha256": [hashlib.sha256(k.encode()).hexdigest()]} for k in API_KEYS]
     return {
-        "login": {"type": "jwt", "entries": [{"sharedKey": "shop/key", "key": key}]},
+        "login": {"type": "jwt", "entries": [{"audience": "shop", "sharedKey": "shop/key", "key": key}]},
         "partners": {"type": "apikey", "entries": [], "consumers": consumers},
     }
 
