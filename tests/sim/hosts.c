@@ -1,5 +1,5 @@
 /* Each edition of the list replaces the numbered host of the edition before it, so a pod's list
- * shows how old it is. Both members also compete for the host shop.example. */
+ * shows how old it is. */
 #include "tests/sim/hosts.h"
 
 #include <stdlib.h>
@@ -39,7 +39,7 @@ static void member_put(
 	struct json *hosts = json_format(s->arena, "[%s]", host);
 
 	if (has_shop)
-		json_add_str(s->arena, hosts, "shop.example");
+		json_add_str(s->arena, hosts, HOSTS_CONTESTED);
 	put(s, at_us, "API", name,
 		json_format(s->arena,
 			"{'sharedGateway':'edge','hosts':%j,'routes':[{'path':'/*','open':true,'respond':{'status':200}}]}",
@@ -61,7 +61,8 @@ int64_t hosts_plan(struct sim *s, int64_t end_us)
 		put(s, now_us + (int64_t)chance_of(&chance, SHORT_PAUSE_US), "SharedGateway",
 			"edge",
 			json_format(s->arena,
-				"{'replicas':2,'hosts':[{'name':%s},{'name':'shop.example'},{'name':'*.apps.example'}]}",
+				"{'replicas':2,'hosts':[{'name':%s},{'name':'" HOSTS_CONTESTED
+				"'},{'name':'*.apps.example'}]}",
 				host));
 		member_put(s, now_us + (int64_t)chance_of(&chance, SHORT_PAUSE_US), "site", host,
 			is_last || chance_of(&chance, 2));

@@ -4,6 +4,8 @@
 
 #include <stdint.h>
 
+#define HOSTS_CONTESTED "shop.example" /* both members compete for this host */
+
 struct change;
 struct sim;
 

@@ -10,6 +10,7 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/hosts.h"
 #include "tests/sim/platform.h"
 #include "tests/sim/process.h"
 #include "tests/sim/sim.h"
@@ -136,11 +137,12 @@ static bool offer_is_only_contested(struct arena *a, const struct json *offer)
 	const struct footprint footprint = footprint_read(a, &candidate);
 
 	return !json_path(offer, "data", STAGE_ACCEPTED, NULL) &&
-	       vec_has_str(&footprint.paths.base, PLATFORM_CONTESTED_PATH);
+	       (vec_has_str(&footprint.paths.base, PLATFORM_CONTESTED_PATH) ||
+		       vec_has_str(&footprint.paths.hosts, HOSTS_CONTESTED));
 }
 
-/* A new or restored API has no accepted revision yet. If an edit then gives it a base path that may
- * be taken, its gateway has nothing to fall back on. */
+/* A new or restored API has no accepted revision yet. If an edit then gives it a base path or a
+ * host that may be taken, its gateway has nothing to fall back on. */
 static bool member_may_lack_revision(struct sim *s, struct ref api, const char *gateway)
 {
 	const struct ref offer = { KIND_SECRET, api.ns, names_member(s->arena, api.name, gateway) };
