@@ -62,7 +62,7 @@ cursor() { as_user portal-svc "$PORTAL_SVC_PASSWORD" request totals.cursor "$1" 
 
 test_1_sums_equal_the_calls_through_a_rollout_and_a_restart() {
 	local old refused
-	eventually cursor "{\"month\": \"$last_month\"}"
+	eventually cursor "{\"month\": \"$last_month\", \"consumers\": true}"
 	start_pod
 	subscribe %3Dann free
 	call 5
