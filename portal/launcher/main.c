@@ -1,5 +1,4 @@
-/* portal-launcher NGINX ARGUMENT...: runs the portal's nginx, and stops it without failing a
- * request.
+/* portal-launcher NGINX ARGUMENT...: runs the portal's nginx, and stops it gracefully.
  *
  * Kubernetes sends SIGTERM while its proxies still route to the pod, and nginx would drop all
  * connections at once. A preStop hook cannot help: the image has no shell, and Kubernetes has the

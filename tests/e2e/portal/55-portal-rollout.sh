@@ -19,7 +19,8 @@ portal_replace() {
 }
 
 within 120 "the portal answers" portal /oauth2/jwks
-for flag in --connections=2 --http1.1 --reconnect; do
+# A kept HTTP/2 connection ends with GOAWAY, and this libcurl does not repeat a request that crosses that frame.
+for flag in --http1.1 --reconnect; do
 	"$B/tests/e2e/load" --rate=50 --seconds=300 "$flag" "https://$(node_ip 1):32001/oauth2/jwks" >"$TMP/load" 2>&1 &
 	LOAD=$!
 	afterwards "kill $LOAD"
