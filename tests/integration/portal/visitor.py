@@ -441,7 +441,9 @@ def wide_logo_leaves_room_for_the_menu(person: Person) -> None:
     logo = '<svg xmlns="http://www.w3.org/2000/svg" width="240" height="40"><rect width="240" height="40" fill="teal"/></svg>'
     patch = json.dumps({"data": {"logo.svg": logo, "name": "Reederei Nordlicht"}})
     subprocess.run(["kubectl", "patch", "configmap", "portal-brand", "-n", "wso2", "-p", patch], check=True)
-    person.wait("the logo", lambda _: "Nordlicht" in curl(f"{PORTAL}/api/portal/v1/brand"))
+    # nginx caches each address on its own.
+    person.wait("the name", lambda _: "Nordlicht" in curl(f"{PORTAL}/api/portal/v1/brand"))
+    person.wait("the logo's file", lambda _: "teal" in curl(f"{PORTAL}/api/portal/v1/brand/files/logo.svg"))
     person.go("/auth/login?to=/devportal/")
     person.sign_in()
     person.click("admin", "header//summary")
