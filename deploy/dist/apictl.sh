@@ -52,7 +52,10 @@ build_libraries() {
 }
 
 unset MAKEFLAGS
+exec 9>"$CACHE/static.lock" # all clones share the cache
+flock 9
 [[ -f $root/complete ]] || build_libraries
+exec 9>&-
 touch "$root"
 program=$out/apictl-linux-$arch
 deploy/dist/compile.sh "$arch" "build/$arch/release/static/apictl" STATIC_LIBRARIES="$(echo "$root"/lib/lib{curl,nats_static,zip,cjson}.a)"
