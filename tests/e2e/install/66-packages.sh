@@ -90,5 +90,5 @@ now "podman runs the gateway's image with a document" run_gateway --detach
 within 60 "the API answers" curl -sf --max-time 5 "http://$(node_ip 1):9090/alone/1.0.0/products"
 now "it stops" podman rm -f gateway
 echo 'paths: [' >"$TMP/openapi.yaml"
-names_the_file() { ! run_gateway --quiet 2>"$TMP/error" && grep '^/openapi.yaml:2: ' "$TMP/error"; }
+names_the_file() { ! run_gateway --quiet 2>"$TMP/error" && grep ' /openapi.yaml: line 2, ' "$TMP/error"; }
 now "a broken document is refused with its name" names_the_file
