@@ -63,8 +63,8 @@ if ((EUID != 0)); then
 	exit 1
 fi
 
-# make -j installs several tools at once, and apt-get update does not wait for its lock.
-exec 8<"$0"
+# Several jobs or clones may install at once, and apt-get update does not wait for its lock.
+exec 8</var/lib/apt
 flock 8
 
 # Some of these packages start a daemon when they are installed: forbid it meanwhile.
