@@ -750,6 +750,7 @@ def delete_record(h, person):
         h.model.usable_subscriptions(application, None)
         and application.owner == person
         and person not in h.model.suspended
+        and h.model.live_secrets(application)  # or else the token needs a session
     )
     h.model.groups[person] = []
     h.model.revoke_lost_scopes()
