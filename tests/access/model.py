@@ -234,15 +234,21 @@ class Model:
             and s.entry.state != "RETIRED"
         ]
 
+    def admin_group(self, entry):
+        """Returns the group that gets the scope admin at a running entry, or None if the entry does not declare it."""
+        if entry.document.scope == "admin":
+            return entry.document.admins
+        return self.manifests[entry.api].scope_groups.get("admin")
+
     def may_have_scope(self, owner, entry):
         """A suspension changes nothing here, because the owner's tokens work again when it ends."""
         groups = {EVERYBODY, *self.groups[owner]}
-        if entry.document.admins != UNLISTED:
-            return entry.document.admins in groups
+        if self.admin_group(entry) != UNLISTED:
+            return self.admin_group(entry) in groups
         return self.is_in_publishing_group(owner, entry) or self.unlisted_scope_group in groups
 
     def grants_admin(self, application, subscriptions):
-        entries = [s.entry for s in subscriptions if s.entry.is_running and s.entry.document.scope == "admin"]
+        entries = [s.entry for s in subscriptions if s.entry.is_running and self.admin_group(s.entry)]
         return bool(entries) and all(self.may_have_scope(application.owner, entry) for entry in entries)
 
     def record_issued(self, credential):
@@ -253,7 +259,7 @@ class Model:
         """An application loses its tokens when it may no longer have a scope that one of them got. Its API keys have no scopes."""
         for application in self.applications.values():
             if any(
-                e.is_running and e.document.scope == "admin" and not self.may_have_scope(application.owner, e)
+                e.is_running and self.admin_group(e) and not self.may_have_scope(application.owner, e)
                 for e in application.admin_at
             ):
                 application.revoke_tokens()
