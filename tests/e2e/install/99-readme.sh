@@ -34,7 +34,9 @@ within 180 "the README's second version is ready" ready catalog-v2
 openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example -addext 'subjectAltName=DNS:*.shop.example' \
 	-keyout "$TMP/tls.key" -out "$TMP/tls.crt" 2>/dev/null
 k create secret tls shop-tls --cert="$TMP/tls.crt" --key="$TMP/tls.key" >/dev/null
-block 'name: shop' | sed 's/orders-app:8000/products/; s/web:3000/web/' | k apply -f - >/dev/null
+# The README's issuer does not exist, and a running gateway refuses a member whose keys it cannot fetch.
+k create secret generic login-key --from-file="$TMP/tls.crt" >/dev/null
+block 'name: shop' | sed 's/orders-app:8000/products/; s/web:3000/web/; s/type: JWT/&, certificate: login-key/' | k apply -f - >/dev/null
 # status_at HOST PATH: prints the status of a call to a host of the README's gateway.
 status_at() {
 	curl -s -o /dev/null -w '%{http_code}' --max-time 5 --cacert "$TMP/tls.crt" \
