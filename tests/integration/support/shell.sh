@@ -76,7 +76,7 @@ eventually() {
 }
 
 # crds_await ARGUMENT…: kubectl wait fails at once for a CRD that has no conditions yet, so it is repeated.
-crds_await() { eventually kubectl wait --for=condition=Established --timeout=5s "$@"; }
+crds_await() { eventually kubectl wait --for=condition=Established --timeout=0 "$@"; }
 
 same() {
 	[[ $1 == "$2" ]] || { diff -u --label expected --label found <(echo "$1") <(echo "$2"); return 1; }
