@@ -51,12 +51,12 @@ install() {
 	traefik)
 		"$LOCAL/counterparts.sh" gateway-api
 		apply "$REPO/build/tools/gateway-api/"
-		wait_for 60 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s -f "$REPO/build/tools/gateway-api/"
+		wait_for 60 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=0 -f "$REPO/build/tools/gateway-api/"
 		;;
 	ingress)
 		module=$(module_dir github.com/projectcontour/contour)/examples/contour
 		apply "$module/00-common.yaml" -f "$module/01-crds.yaml" -f "$module/02-rbac.yaml" -f "$module/02-role-contour.yaml"
-		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s crd/httpproxies.projectcontour.io
+		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=0 crd/httpproxies.projectcontour.io
 		;;
 	esac
 	render "$1" | apply -
@@ -73,7 +73,7 @@ await() {
 	ingress) rolled_out projectcontour contour ;;
 	traefik) rolled_out traefik traefik ;;
 	loadbalancer)
-		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=5s crd/ipaddresspools.metallb.io
+		wait_for 30 "its kinds are served" "" "$kubectl" wait --for=condition=Established --timeout=0 crd/ipaddresspools.metallb.io
 		render address-pool | apply -
 		rolled_out metallb-system controller
 		;;

@@ -334,6 +334,9 @@ no_request_failed() {
 	now "$1" none_of_the_load_failed
 }
 
+# crds_await ARGUMENT…: waits until these CRDs are served. Each attempt checks them once, because kubectl's timeout covers all of them together.
+crds_await() { quietly_within 60 "the new kinds are served" kubectl wait --for=condition=Established --timeout=0 "$@"; }
+
 # prints PATTERN COMMAND…: the command succeeds, and a line of its output matches.
 prints() { "${@:2}" | tee /dev/stderr | grep -E -- "$1"; }
 

@@ -25,7 +25,7 @@ within 10 "without Knative it says so" programmed 'False KindNotServed: *install
 
 kubectl apply --server-side -f tests/e2e/crds/knative-services.yaml >/dev/null
 afterwards "kubectl delete $crd"
-quietly_within 60 "its kind is served" kubectl wait --for=condition=Established --timeout=0 $crd
+crds_await $crd
 ksvc() { k get services.serving.knative.dev hello-world -o json; }
 within 60 "when Knative comes, the Service is made" ksvc
 same "with our bounds and port" "0 3 8080" "$(ksvc | jq -r '.spec.template | "\(.metadata.annotations["autoscaling.knative.dev/min-scale"]) \(.metadata.annotations["autoscaling.knative.dev/max-scale"]) \(.spec.containers[0].ports[0].containerPort)"')"

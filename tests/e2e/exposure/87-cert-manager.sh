@@ -9,7 +9,7 @@ story "cert-manager renews a certificate under load"
 crds=build/tools/cert-manager/crds
 afterwards "kubectl delete --ignore-not-found -f $crds"
 kubectl apply --server-side -f "$crds" >/dev/null
-quietly_within 60 "its kinds are served" kubectl wait --for=condition=Established --timeout=0 -f "$crds"
+crds_await -f "$crds"
 build/tools/cert-manager/bin/controllers >"$TMP/cert-manager.log" 2>&1 &
 afterwards "kill $!"
 

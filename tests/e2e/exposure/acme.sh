@@ -24,7 +24,7 @@ now "the solver's image is pushed" env HOME="$OWN_HOME" deploy/local/images.sh a
 crds=build/tools/cert-manager/crds
 afterwards "kubectl delete --ignore-not-found --timeout=60s -f $crds"
 kubectl apply --server-side -f "$crds" >/dev/null
-quietly_within 60 "its kinds are served" kubectl wait --for=condition=Established --timeout=0 -f "$crds"
+crds_await -f "$crds"
 in_background cert-manager build/tools/cert-manager/bin/controllers \
 	--acme-http01-solver-image="$(image_of acmesolver)" --acme-http01-solver-nameservers="$dns"
 afterwards "k delete certificates,orders,challenges --all --timeout=30s" # their finalizers need the controllers

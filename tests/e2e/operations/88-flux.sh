@@ -60,7 +60,7 @@ afterwards "kill $!"
 definitions=$flux/config/crd/bases
 afterwards "kubectl delete --timeout=60s -f $definitions"
 now "Flux's definitions are installed" kubectl apply --server-side -f "$definitions"
-quietly_within 60 "they are served" kubectl wait --for=condition=Established --timeout=0 -f "$definitions"
+crds_await -f "$definitions"
 RUNTIME_NAMESPACE=$NS "$flux/bin/kustomize-controller" --watch-all-namespaces=false --metrics-addr=0 --health-addr=0 \
 	--feature-gates=ExternalArtifact=true >"$TMP/controller.log" 2>&1 &
 afterwards "kill $!"

@@ -12,7 +12,7 @@ afterwards "kubectl delete namespace $here $there --wait=false"
 kubectl get $crd >/dev/null 2>&1 || {
 	kubectl apply --server-side -f tests/e2e/crds/referencegrants.yaml >/dev/null
 	afterwards "kubectl delete $crd"
-	quietly_within 60 "its kind is served" kubectl wait --for=condition=Established --timeout=0 $crd
+	crds_await $crd
 }
 
 # The same names in both.
