@@ -128,7 +128,8 @@ billed_before=$(billed)
 shared_pods=$(pod_histories shop)
 k rollout pause deployment/shop >/dev/null
 now "this tree is installed over it" operator_install
-now "another key is revoked" key_revoke "$leaked_key"
+# The released portal stops listening before kube-proxy has forgotten its pod.
+within 10 "another key is revoked" key_revoke "$leaked_key"
 consumers_set job
 afterwards "kubectl delete apipolicy $NS"
 resource APIPolicy "$NS" "{namespaces: [$NS], overrides: {headers: {response: {set: {X-Company: example}}}}}"
