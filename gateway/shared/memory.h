@@ -46,7 +46,7 @@ struct counter_memory {
 	bool has_inherited;   /* counts from another replica, since gateway-quotas last looked */
 	atomic_size_t n_logs; /* slots that have ever been used */
 	struct quota_log logs[QUOTA_LOGS];
-	uint64_t table[];
+	alignas(WINDOW_ALIGNMENT) uint64_t table[];
 };
 
 size_t counter_memory_bytes(size_t entries);

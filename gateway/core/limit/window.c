@@ -29,8 +29,13 @@ struct window_table {
 	uint64_t evicted;
 	uint64_t n_buckets;
 	uint32_t joins;
+	uint32_t padding[5];
 	struct window_entry entries[]; /* the spare bucket, the others, and then their directory */
 };
+
+/* Most lookups end at the first place of a bucket, whose key and end must share a cache line. */
+static_assert(offsetof(struct window_table, entries) % WINDOW_ALIGNMENT == 0);
+static_assert(WINDOW_WAYS * sizeof(struct window_entry) % WINDOW_ALIGNMENT == 0);
 
 static size_t buckets_for(size_t entries)
 {
@@ -134,26 +139,40 @@ size_t window_index(const struct window_table *t, const struct window_entry *e)
 	return (size_t)(e - t->entries);
 }
 
+/* A bucket's places are taken in order, and keep a key from then on. */
+static bool place_was_used(const struct window_entry *e)
+{
+	return e->end_s != 0 || e->key.a != 0;
+}
+
+/* Such a bucket has sent no key to its second bucket or to the spare one: see place_choose. */
+static bool bucket_was_always_light(const struct window_entry *at)
+{
+	for (size_t i = 0; i < LIGHT_WEIGHT / CALLER_WEIGHT; i++)
+		if (!place_was_used(&at[i]))
+			return true;
+	return false;
+}
+
 static struct window_entry *bucket_find(struct window_entry *at, const struct window_key *key)
 {
-	for (size_t i = 0; i < WINDOW_WAYS; i++)
+	for (size_t i = 0; i < WINDOW_WAYS && place_was_used(&at[i]); i++)
 		if (at[i].key.a == key->a && at[i].key.b == key->b && at[i].end_s != 0)
 			return &at[i];
 	return NULL;
 }
 
-static struct window_entry *hash_find(
-	struct window_table *t, uint64_t hash, const struct window_key *key)
-{
-	return directory_has(directory_of(t), hash) ? bucket_find(bucket(t, hash), key) : NULL;
-}
-
 struct window_entry *window_find(struct window_table *t, const struct window_key *key)
 {
-	struct window_entry *e = hash_find(t, key->a, key);
+	if (!directory_has(directory_of(t), key->a))
+		return NULL;
+	struct window_entry *first = bucket(t, key->a);
+	struct window_entry *e = bucket_find(first, key);
 
-	if (!e)
-		e = hash_find(t, second_hash(t, key), key);
+	if (e || bucket_was_always_light(first))
+		return e;
+	if (directory_has(directory_of(t), second_hash(t, key)))
+		e = bucket_find(bucket(t, second_hash(t, key)), key);
 	return e || !window_key_is_address(key) ? e : bucket_find(spare_bucket(t), key);
 }
 

@@ -29,6 +29,7 @@ enum {
 	/* The counters that one request may need: five tiers, two bursts, and the listed limits. */
 	WINDOW_USES = 5 + 2 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED,
 	WINDOW_SECRET_BYTES = 16,
+	WINDOW_ALIGNMENT = 64, /* a cache line; lookups are faster if a table begins at one */
 	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
 	WINDOW_LOG_ID_BITS = 29,
 };
