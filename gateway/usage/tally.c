@@ -80,20 +80,18 @@ uint64_t tally_lost(const struct tally *t)
 
 /* ---- adding up ---- */
 
-static uint64_t mix(uint64_t h, const void *bytes, size_t n)
-{
-	/* The length keeps "ab" + "c" apart from "a" + "bc". */
-	return fnv(fnv(h, bytes, n), &(uint16_t){ (uint16_t)n }, sizeof(uint16_t));
-}
-
 static uint64_t hash_of(const struct usage *u)
 {
-	uint64_t h = FNV_START;
-	uint32_t kind = (uint32_t)u->status << 1 | u->sandbox;
+	const uint32_t kind = (uint32_t)u->status << 1 | u->sandbox;
+	uint64_t h = fnv(FNV_START, &kind, sizeof(kind));
 
-	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++)
-		h = mix(h, usage_text(u, i).at, usage_text(u, i).n);
-	h = mix(h, &kind, sizeof(kind));
+	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++) {
+		const struct span text = usage_text(u, i);
+
+		/* The length keeps "ab" + "c" apart from "a" + "bc". */
+		if (text.n > 0)
+			h = fnv(h ^ text.n, text.at, text.n);
+	}
 	return h ^ h >> 32;
 }
 
