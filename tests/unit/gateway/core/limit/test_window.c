@@ -468,6 +468,31 @@ static void a_flood_of_addresses_leaves_room_for_the_stated_number_of_quotas(voi
 		assert_false(use_passes(t, generated_use(&once_a_day, 0, i, false), MINUTE));
 }
 
+/* The table goes from empty to overfull, and some counters are ended as a replica does it. */
+static void every_counter_in_the_table_is_found(void **state)
+{
+	enum {
+		COUNTERS = 120,
+	};
+
+	for (uint64_t seed = 0; seed < 20; seed++) {
+		struct window_table *t = table(*state, COUNTERS);
+
+		for (uint64_t i = 0; i < 2 * (uint64_t)COUNTERS; i++) {
+			const struct window_use u =
+				generated_use(NULL, seed, i, i % 10 < seed % 10);
+			struct window_entry *added = window_open(t, &u.key, MINUTE + 60, MINUTE);
+
+			for (size_t k = 0; k < window_entries(t); k++)
+				if (window_at(t, k)->end_s != 0)
+					assert_ptr_equal(window_find(t, &window_at(t, k)->key),
+						window_at(t, k));
+			if (i % 7 == 0)
+				window_at(t, window_index(t, added) / 2)->end_s = 0;
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -498,6 +523,7 @@ int main(void)
 		WITH_ARENA(a_table_holds_its_stated_number_of_quotas),
 		WITH_ARENA(a_full_table_evicts_nothing_while_windows_end_and_begin),
 		WITH_ARENA(a_flood_of_addresses_leaves_room_for_the_stated_number_of_quotas),
+		WITH_ARENA(every_counter_in_the_table_is_found),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
