@@ -22,6 +22,8 @@ NOW = int(time.time())
 PATIENCE = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)  # seconds, as in tests/poll.sh
 CLAIMS = {"iss": "https://issuer.test/token", "aud": "http://gateway.test", "sub": "admin@carbon.super", "exp": NOW + 3600,
           "keytype": "PRODUCTION", "scope": "am_application_scope default", "application": {"id": 3, "name": "app", "tier": "Unlimited"}}
+# LeakSanitizer prints this by mistake if nginx has reaped its child (LLVM issue 193714), and still looks for leaks.
+PTRACE_WARNING = re.compile(r"==\d+==WARNING: ptrace appears to be blocked.*\n==\d+==Child exited with signal \d+\.\n")
 
 
 def name_matches(pattern, name):
@@ -403,7 +405,7 @@ class Gateway:
 
     def findings(self):
         """What sanitizers and nginx itself complained about."""
-        found = [p.read_text() for p in self.folder.glob("asan.*")]
+        found = [text for p in self.folder.glob("asan.*") if (text := PTRACE_WARNING.sub("", p.read_text()))]
         said = re.findall(r"^.*\[(?:alert|crit|emerg)\].*$|^.*runtime error.*$", self.err_path.read_text(errors="replace"), re.M)
         # A full session cache is harmless, but nginx before 1.23.2 logs it as an alert.
         return found + [line for line in said if "SSL_do_handshake() failed" not in line and "could not allocate new session" not in line]
