@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import http.client
+import itertools
 import random
 
 import pytest
@@ -31,9 +32,15 @@ paths:
 
 @contextlib.contextmanager
 def crowded(gateway, path="/x", sources=("127.0.0.1",) * 4):
-    """Keeps unfinished uploads open, which leave their caller no room for another large one."""
+    """Keeps unfinished uploads open, which leave their caller no room for another large one.
+
+    The uploads grow together. In a slow run, the first one would otherwise stall until its hold ends.
+    """
+    first, *pieces = (LARGE[start : start + MIB] for start in range(0, len(LARGE), MIB))
     with contextlib.ExitStack() as stack:
-        clients = [stack.enter_context(upload_begin(gateway, path, FORM, LARGE, source)) for source in sources]
+        clients = [stack.enter_context(upload_begin(gateway, path, FORM, first, source)) for source in sources]
+        for piece, client in itertools.product(pieces, clients):
+            client.sendall(chunk(piece))
         wait("the large bodies", lambda: held_bytes(gateway) == len(clients) * len(LARGE))
         yield clients
 
@@ -144,6 +151,8 @@ def a_caller_may_leave_during_a_pause(world, _):
 
 @pytest.mark.story
 def more_uploads_than_fit_into_the_memory_finish_in_turn(world, _):
+    if "LD_PRELOAD" in world.gateway().environment:
+        pytest.skip("a sanitizer copies a body whenever it grows, so the last ones would wait for too long")
     numbers = random.Random(1)
     sizes = [7_000_000] * 8 + [int(2 ** numbers.uniform(10, 22)) for _ in range(16)]
     numbers.shuffle(sizes)
