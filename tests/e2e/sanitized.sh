@@ -40,8 +40,8 @@ trap 'install_from "$release"' EXIT
 install_from "$san"
 loosen
 status=0
-(($#)) || for part in '' wide features outages; do FULL=$part tests/e2e/run.sh || status=$?; done
-for pattern in "$@"; do FULL='' tests/e2e/run.sh "$pattern" || status=$?; done
+(($#)) || for part in '' wide features outages; do make e2e FULL="$part" || status=$?; done
+for pattern in "$@"; do make e2e FULL= E2E="$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then
 	echo "not ok - sanitizers report nothing"
