@@ -20,7 +20,7 @@ from pathlib import Path
 import pytest
 
 from support.surroundings import World
-from support.world import PATIENCE, Tokens, make_certificates, name_matches, ports, wait
+from support.world import PATIENCE, Tokens, has_sanitizers, make_certificates, name_matches, ports, wait
 
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {
@@ -76,6 +76,11 @@ def pytest_configure(config):
         raise pytest.UsageError(f'conformance: "{pattern}" is not a regular expression: {e}') from e
     if threading.current_thread() is threading.main_thread():
         signal.signal(signal.SIGTERM, signal.default_int_handler)  # fixtures then stop their servers
+
+
+def pytest_markeval_namespace(config):
+    """Returns the names that the condition of a skipif marker can use."""
+    return {"is_sanitized": has_sanitizers(Path(config.getoption("build")))}
 
 
 # ---- fixtures ----

@@ -174,7 +174,7 @@ def the_longest_list_of_the_portal_is_accepted_within_the_default_memory(world, 
             portal.lines = [portal.lines[0], jti]
             wait("the list's last line", lambda jti=jti: refused(gateway, a_token(world, jti)))
     peak_kib = int(re.search(r"VmHWM:\s*(\d+)", proc_read(*gateway.workers(), "status"))[1])
-    assert "san-" in str(world.build) or peak_kib < 100 * 1024, f"{peak_kib} KiB leave too little of a pod's 128 MiB"
+    assert world.is_sanitized or peak_kib < 100 * 1024, f"{peak_kib} KiB leave too little of a pod's 128 MiB"
     return gateway
 
 

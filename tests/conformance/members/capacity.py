@@ -13,9 +13,7 @@ from support.shared import SharedPod, api, statuses, unlimited
 from support.traffic import url
 from support.world import Load, running, wait
 
-without_sanitizers = pytest.mark.skipif(
-    '"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has"
-)
+without_sanitizers = pytest.mark.skipif("is_sanitized", reason="sanitizers take more memory than a pod has")
 
 
 def large(base_path, n_operations, *port):

@@ -65,7 +65,7 @@ class Watched:
             t.join()
         assert not self.failures, self.failures[:3]
         assert workers(self.gateway) == set(self.workers), "a worker ended"
-        if "san-" not in self.gateway.binary.parts[-3]:  # sanitizers keep what is freed
+        if not self.gateway.is_sanitized:  # sanitizers keep what is freed
             grown = {pid: resident(pid) - was for pid, was in self.workers.items()}
             assert max(grown.values()) < GROWTH, f"grown by {grown} bytes"
 

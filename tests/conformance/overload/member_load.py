@@ -71,7 +71,7 @@ def a_member_that_hangs_leaves_room_for_bodies(world, _, n_addresses):
 
     with running(crowd.Backend()) as backend, contextlib.ExitStack() as connections:
         gateway = hanging_pair(world, backend, GATEWAY_MEMORY_MIB="64", GATEWAY_TRUSTED_PROXIES="1")
-        if "LD_PRELOAD" in gateway.environment:
+        if world.is_sanitized:
             pytest.skip("a sanitizer takes more memory than the limit")
         gateway.start()
         for n in range(N_BODIES):

@@ -148,7 +148,7 @@ def a_body_is_freed_when_its_response_begins(world, _):
 
 @pytest.mark.story
 def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _):  # full (wide): it needs a cgroup
-    if "LD_PRELOAD" in world.gateway().environment:
+    if world.is_sanitized:
         pytest.skip("a sanitizer takes more memory than the limit")
     body = numbers(8 * MIB)
     with running(Backend(), streams.StreamBackend()) as (backend, events), contextlib.ExitStack() as stack:

@@ -13,7 +13,7 @@ from support.world import running, wait
 
 @contextlib.contextmanager
 def resizable(world, workers, mib):
-    if "LD_PRELOAD" in world.gateway().environment:
+    if world.is_sanitized:
         pytest.skip("with a sanitizer, the gateway does not measure its processes")
     with running(crowd.Backend()) as backend:
         gateway = pod_of(world, backend, workers).gateway

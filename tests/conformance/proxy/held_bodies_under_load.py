@@ -151,7 +151,7 @@ def a_caller_may_leave_during_a_pause(world, _):
 
 @pytest.mark.story
 def more_uploads_than_fit_into_the_memory_finish_in_turn(world, _):
-    if "LD_PRELOAD" in world.gateway().environment:
+    if world.is_sanitized:
         pytest.skip("a sanitizer copies a body whenever it grows, so the last ones would wait for too long")
     numbers = random.Random(1)
     sizes = [7_000_000] * 8 + [int(2 ** numbers.uniform(10, 22)) for _ in range(16)]

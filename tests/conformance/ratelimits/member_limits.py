@@ -139,7 +139,7 @@ def sixty_members_store_their_quotas_over_one_connection(world, _):  # full (wid
         assert len(store.gateways()) == 1
         kib = int(re.search(r"Anonymous: +(\d+)", proc_read(quotas_pid(gateway), "smaps_rollup"))[1])
         print(f"# gateway-quotas takes {kib} KiB")
-        assert kib < 4096 or "LD_PRELOAD" in gateway.environment
+        assert kib < 4096 or world.is_sanitized
         pod.members.update(dict.fromkeys(pod.members.files))
         wait("the end of the connection", lambda: not store.gateways())
         assert store.calls() == 180

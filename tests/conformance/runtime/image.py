@@ -14,7 +14,7 @@ from support.world import HERE, basic, free_port, get, wait
 
 ROOT = HERE.parents[1]
 
-pytestmark = pytest.mark.skipif('"san-" in config.getoption("build")', reason="an image has no runtime for sanitized programs")
+pytestmark = pytest.mark.skipif("is_sanitized", reason="an image has no runtime for sanitized programs")
 
 
 def ports_of(gateway):

@@ -38,7 +38,7 @@ def check_recovery(gateway, backend):
 @contextlib.contextmanager
 def short_of_memory(world, workers, mib=SMALL_MIB, conf=None, **environment):
     """Runs a gateway in a cgroup. The kernel must kill no process, and the gateway must recover when the crowd has left."""
-    if "LD_PRELOAD" in world.gateway().environment:
+    if world.is_sanitized:
         pytest.skip("a sanitizer takes more memory than the limit")
     with running(crowd.Backend()) as backend:
         gateway = pod_of(world, backend, workers, conf).gateway

@@ -4,7 +4,7 @@ import json
 
 from support import algorithms
 from support.backend import Backend, NameServer
-from support.world import HERE, Gateway, free_port
+from support.world import HERE, Gateway, free_port, has_sanitizers
 
 
 class World:
@@ -26,6 +26,10 @@ class World:
             "search default.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
         )
         (folder / "hosts").write_text(f"127.0.0.1 localhost\n{address}\tother in-hosts-file # a comment\n")
+
+    @property
+    def is_sanitized(self):
+        return has_sanitizers(self.build)
 
     def contract(self, **settings):
         text = (HERE / "contract.json").read_text().replace("127.0.0.1:@", self.address + ":@")

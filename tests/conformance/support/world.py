@@ -273,6 +273,10 @@ def says_healthy(address, port, probe="/health/"):
         return False
 
 
+def has_sanitizers(build):
+    return build.name.startswith("san-")
+
+
 class Gateway:
     """The launcher, with nginx and the module, on ports of its own."""
     count = 0
@@ -300,7 +304,8 @@ class Gateway:
             "GATEWAY_RESOLV_CONF": str(folder / "resolv.conf"), "GATEWAY_HOSTS": str(folder / "hosts"), "GATEWAY_PRE_STOP_SECONDS": "1",
             "GATEWAY_DRAIN_SECONDS": "5", "GATEWAY_BIND": "127.0.0.1", "GATEWAY_HTTP_PORT": str(self.http),
             "GATEWAY_HTTPS_PORT": str(self.https), "GATEWAY_METRICS_PORT": str(self.metrics), "GATEWAY_TOKEN_PORT": str(self.tokens), **environment}
-        if "san-" in build.name:
+        self.is_sanitized = has_sanitizers(build)
+        if self.is_sanitized:
             runtime = os.path.realpath(subprocess.run(["gcc", "-print-file-name=libasan.so"], check=True, capture_output=True, text=True).stdout.strip())
             # The module is loaded later and unloaded before the end: what its libraries never free would be missed.
             self.environment |= {"LD_PRELOAD": runtime, "UBSAN_OPTIONS": "print_stacktrace=1",
