@@ -212,7 +212,7 @@ docs: | build/tools/mkdocs ## the manual as a site with a search: open build/sit
 	$(Q)$(BUILD_SITE)
 
 # ---- rules that programs check ----
-ifneq ($(filter lint format check%,$(MAKECMDGOALS)),)
+ifneq ($(filter lint% format check%,$(MAKECMDGOALS)),)
 include hack/rules.mk
 endif
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# go-check.sh lint|test: gofmt and go vet, or the unit tests, for builder-svc/assemble.
+# go-check.sh download|lint|test: downloads the libraries of builder-svc/assemble, checks it with gofmt and go vet, or runs its unit tests.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 # shellcheck source=deploy/local/env.sh
@@ -11,7 +11,8 @@ cd builder-svc/assemble
 go_pin_toolchain
 # With the flags of the build, its libraries are compiled only once.
 case ${1:-} in
+download) go mod download ;;
 lint) "$(go env GOROOT)/bin/gofmt" -d . && go vet "${go_flags[@]}" . ;;
 test) go test "${go_flags[@]}" -vet=off -v | sed 's/^--- PASS:/ok -/; s/^--- FAIL:/not ok -/' ;;
-*) echo "usage: go-check.sh lint|test" >&2 && exit 2 ;;
+*) echo "usage: go-check.sh download|lint|test" >&2 && exit 2 ;;
 esac

@@ -34,6 +34,11 @@ lint: $(SLOW_LOGS)
 .PHONY: $(LINTER_LOGS) $(SLOW_LOGS) $B/links.log
 $(RULE_LOGS) $(SLOW_LOGS): | toolchain
 
+# Everything that make lint would download.
+.PHONY: lint-tools
+lint-tools: build/tools/eslint build/tools/linters build/tools/mkdocs
+	$(Q)hack/go-check.sh download
+
 $B/headers.log:
 	@$(call linter,$(HEADERS)) $(CC) $(STD) $(WARN) $(WERROR) -I. $(call pc,libcrypto lua5.4)
 with_own_flags = $(subst $(space),$(comma),$(strip $1 $(call pkg_of,$1)))
