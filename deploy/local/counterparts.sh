@@ -156,11 +156,11 @@ install_from_pypi() { # FOLDER PACKAGE...
 }
 install_smtp() { install_from_pypi "$1" "$SMTP"; }
 install_moto() { install_from_pypi "$1" "${MOTO[@]}"; }
-npm_install() { npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$@"; } # FOLDER [PACKAGE...]
+npm_install() { npm install --loglevel=error --no-fund --no-audit --ignore-scripts --save-exact --prefix "$@"; } # FOLDER [PACKAGE...]
 install_from_npm() { # FOLDER PACKAGE SHA256 FILE...: only these files of the package, without their folders
 	local archive files=("${@:4}")
 	mkdir -p "$1"
-	archive=$1/$(npm pack --silent --pack-destination "$1" "$2")
+	archive=$1/$(npm pack --loglevel=error --pack-destination "$1" "$2")
 	sha256sum -c --quiet <<<"$3  $archive"
 	tar -xzf "$archive" -C "$1" --transform='s|.*/||' "${files[@]/#/package/}"
 	rm "$archive"
