@@ -11,6 +11,7 @@
 
 enum {
 	LABEL_MAX = 63,
+	N_CANDIDATES = 4,
 };
 
 const struct job_status *job_status_of(const struct build *b)
@@ -87,32 +88,56 @@ static bool name_is_foreign(const struct build *b, const char *name)
 	return job && !ref_eq(job_api(job), b->w->root_ref);
 }
 
-/* Chooses the Job's name from four candidates. A request that has a result but no image yet keeps
- * the name in that result. Otherwise the first candidate that no unrelated Job uses is chosen. The
- * first one, which depends only on the API, is skipped if an earlier Job is recorded. */
-static const char *name_choose(const struct build *b)
+/* The names that the request's Job can have, in the order in which they are tried. */
+struct candidates {
+	const char *names[N_CANDIDATES];
+};
+
+static struct candidates candidates_of(const struct build *b, bool is_in_build_namespace)
 {
-	const struct build_record *r = &b->record;
+	const struct build_request *request = &b->record.request;
 	const struct ref *root = &b->w->root_ref;
-	const char *api = b->config.conf.build_namespace
+	const char *api = is_in_build_namespace
 				  ? arena_printf(b->arena, "%s.%s", root->ns, root->name)
 				  : root->name;
-	const char *const names[] = {
-		job_name(b->arena, api),
-		job_name_by_attempt(b->arena, api, &r->request),
-		job_name_by_hash(b->arena, api, &r->request),
-		job_name_by_all(b->arena, api, &r->request),
-	};
-	const size_t last = ARRAY_LEN(names) - 1;
 
-	if (r->is_answered && r->result.state != BUILD_READY)
-		for (size_t i = 0; i <= last; i++)
-			if (str_eq(names[i], r->result.job))
-				return names[i];
-	for (size_t i = r->result.job ? 1 : 0; i < last; i++)
-		if (!name_is_foreign(b, names[i]))
-			return names[i];
-	return names[last];
+	return (struct candidates){ {
+		job_name(b->arena, api),
+		job_name_by_attempt(b->arena, api, request),
+		job_name_by_hash(b->arena, api, request),
+		job_name_by_all(b->arena, api, request),
+	} };
+}
+
+/* Returns the index of the first candidate to try. A request that has a result but no image yet
+ * keeps the candidate in that result, even if buildNamespace has changed since. Otherwise the first
+ * one, which depends only on the API, is skipped if an earlier Job is recorded. */
+static size_t first_candidate(const struct build *b)
+{
+	const struct build_result *result = &b->record.result;
+
+	if (b->record.is_answered && result->state != BUILD_READY) {
+		const struct candidates plain = candidates_of(b, false);
+		const struct candidates qualified = candidates_of(b, true);
+
+		for (size_t i = 0; i < N_CANDIDATES; i++)
+			if (str_eq(result->job, plain.names[i]) ||
+				str_eq(result->job, qualified.names[i]))
+				return i;
+	}
+	return result->job ? 1 : 0;
+}
+
+/* Returns the first candidate that no unrelated Job uses, or else the last one. All replicas must
+ * choose the same name, including those that have not yet seen the request's result (ADR 25). */
+static const char *name_choose(const struct build *b)
+{
+	const struct candidates c = candidates_of(b, b->config.conf.build_namespace != NULL);
+	size_t i = first_candidate(b);
+
+	while (i < N_CANDIDATES - 1 && name_is_foreign(b, c.names[i]))
+		i++;
+	return c.names[i];
 }
 
 /* Records a Job as the one for the current request or as another Job of this API, and notes if it

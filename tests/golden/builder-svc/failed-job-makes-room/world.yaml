@@ -69,6 +69,9 @@
   },
   "ownerReferences": [
    {
+    "apiVersion": "wso2.com/v1alpha1",
+    "kind": "API",
+    "name": "online-store",
     "uid": "uid-api",
     "controller": true
    }

@@ -468,6 +468,23 @@ static void a_new_build_namespace_rebuilds_nothing(void **state)
 	assert_int_equal(r.state, BUILD_READY);
 }
 
+/* A replica that has not seen the result chooses the first name. With any other name, the two
+ * replicas would create a Job each. */
+static void a_waiting_build_keeps_the_first_name_if_the_setting_is_removed(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	memory_delete(&f->memory, KIND_SECRET, "wso2-system", "docker-pull-secret");
+	settle(f);
+	assert_true(result(f, &r));
+	assert_int_equal(r.state, BUILD_WAITING);
+	assert_string_equal(r.job, JOB);
+	configure(f, "");
+	settle(f);
+	assert_non_null(the_job(f));
+}
+
 static void a_deleted_api_takes_its_job_and_not_that_of_its_namesake(void **state)
 {
 	struct fixture *f = *state;
@@ -588,6 +605,7 @@ int main(void)
 		OF_A_BUILD(mounts_of_the_administrator_must_exist_beside_the_job),
 		OF_A_BUILD(a_missing_pull_password_is_reported_until_its_secret_exists),
 		OF_A_BUILD(a_new_build_namespace_rebuilds_nothing),
+		OF_A_BUILD(a_waiting_build_keeps_the_first_name_if_the_setting_is_removed),
 		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
 		OF_A_BUILD(a_withdrawn_request_stops_its_job),
 		OF_A_BUILD(a_running_job_is_found_without_its_result),
