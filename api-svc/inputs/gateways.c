@@ -175,7 +175,7 @@ bool gateways_have_started(const struct inputs *in)
 
 bool gateways_are_available(const struct inputs *in)
 {
-	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+	const struct json *deployment = inputs_own_child(in, KIND_DEPLOYMENT);
 
 	if (in->gateways.routed)
 		return gateways_state(in, in->gateways.routed).is_available;

@@ -21,9 +21,7 @@ void state_need(const struct inputs *in, struct needs *n)
 {
 	need_child(n, KIND_SECRET, in->ns, names_gateway_state(in->arena, in->name));
 	need_child(n, KIND_SERVICE, in->ns, in->name);
-	/* Without the Service, a Deployment of this name is somebody else's. */
-	if (inputs_own_child(in, KIND_SERVICE))
-		need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
+	need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
 }
 
 static bool pods_weaken_limits(const struct inputs *in)

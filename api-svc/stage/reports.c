@@ -16,7 +16,7 @@
 
 void reports_need(const struct inputs *in, struct needs *n)
 {
-	if (in->gateways.has_own_pods)
+	if (inputs_own_child(in, KIND_DEPLOYMENT))
 		deployment_need_all_pods(in->world, n);
 	vec_foreach (const char *, gateway, &in->gateways.shared)
 		if (gateways_secret(in, gateway))

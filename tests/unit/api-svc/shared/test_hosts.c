@@ -1,4 +1,5 @@
 /* The hosts of a SharedGateway and of its members. */
+#include "api-svc/inputs/gateways.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -148,6 +149,29 @@ static void a_new_host_waits_until_all_pods_list_it(void **state UNUSED)
 	assert_served_at(s, "shop.example\n");
 	assert_url(s, "https://shop.example/v1");
 	sharing_says(s, KIND_API, "orders", "Ready", "True");
+}
+
+/* The first reconcile has created the Deployment, but neither the Service nor the status. */
+static void a_new_host_waits_for_the_pods_of_an_unrecorded_deployment(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = company_new(a, "['www.example']");
+	struct json *gateway = json_dup(a, served_get(s, KIND_SHARED_GATEWAY, "team"));
+
+	json_remove(gateway, "status");
+	store_update(&s->memory.store, ref_of(gateway), gateway, "test");
+	memory_delete(&s->memory, KIND_SERVICE, "shop", "team");
+	list_set(s, WWW ",{'name':'shop.example'}");
+	hosts_set(s, "store", "['shop.example']");
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	const char *text =
+		data_entry(a, served_get(s, KIND_SECRET, "team.state"), GATEWAY_STATE_KEY, NULL);
+
+	assert_non_null(strstr(text, "\"hosts\":[\"www.example\"]"));
+	served_reconcile(s);
+	served_says(s, "Programmed", "all pods of SharedGateway \"team\" list shop.example");
+	sharing_settle(s);
+	assert_served_at(s, "shop.example\n");
 }
 
 static void an_edit_with_a_wrong_host_keeps_the_previous_version(void **state UNUSED)
@@ -310,6 +334,7 @@ int main(void)
 		cmocka_unit_test(a_host_is_free_once_its_member_has_left_it),
 		cmocka_unit_test(only_another_list_replaces_the_pods),
 		cmocka_unit_test(a_new_host_waits_until_all_pods_list_it),
+		cmocka_unit_test(a_new_host_waits_for_the_pods_of_an_unrecorded_deployment),
 		cmocka_unit_test(an_edit_with_a_wrong_host_keeps_the_previous_version),
 		cmocka_unit_test(a_member_reports_a_dropped_host_and_still_takes_edits),
 		cmocka_unit_test(a_list_that_the_gateway_refuses_changes_no_member),

@@ -1,4 +1,5 @@
 /* A SharedGateway's pods follow the same rules as those of an API. */
+#include "api-svc/inputs/gateways.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -103,6 +104,21 @@ static void the_later_of_two_namesakes_is_refused(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void a_foreign_deployment_does_not_make_the_gateway_available(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	served_put(s, "Deployment", "team",
+		"'spec':{'selector':{'matchLabels':{'app':'theirs'}}},'status':{'availableReplicas':1}");
+	for (int attempt = 0; attempt < 3; attempt++)
+		sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "already exists");
+	assert_non_null(strstr(
+		data_entry(a, served_get(s, KIND_SECRET, "team.state"), GATEWAY_STATE_KEY, NULL),
+		"\"available\":false"));
+}
+
 static void pods_keep_the_signing_key_for_an_invalid_member(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -189,6 +205,7 @@ int main(void)
 		cmocka_unit_test(a_policy_is_not_applied_while_the_pods_have_too_few_counters),
 		cmocka_unit_test(pods_and_packs_inherit_labels),
 		cmocka_unit_test(the_later_of_two_namesakes_is_refused),
+		cmocka_unit_test(a_foreign_deployment_does_not_make_the_gateway_available),
 		cmocka_unit_test(pods_keep_the_signing_key_for_an_invalid_member),
 		cmocka_unit_test(a_stopped_rollout_names_the_member),
 		cmocka_unit_test(a_pod_of_a_stopped_rollout_vetoes_no_edit),
