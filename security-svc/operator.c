@@ -62,8 +62,10 @@ void operator_needs(const struct world *w, struct needs *n)
 {
 	if (!operator_owns(w) || !w->root)
 		return;
+	/* A value from an outdated ConfigMap would be recorded, and kept if the key is unset. */
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
-		need_input(n, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o));
+		need_fresh_input(
+			n, (struct ref){ KIND_CONFIG_MAP, w->system_ns, conf_object_name(o) });
 	need_child(n, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS);
 	need_input(n, KIND_SECRET, w->system_ns, SECURITY_KEYS_SECRET);
 	need_input(n, KIND_SECRET, w->system_ns, BUS_TLS_SECRET);
