@@ -485,6 +485,41 @@ static void a_waiting_build_keeps_the_first_name_if_the_setting_is_removed(void 
 	assert_non_null(the_job(f));
 }
 
+/* The result then names a Job that does not exist yet. */
+static void wait_for_the_registry(struct fixture *f, const char *job_name)
+{
+	struct build_result r;
+
+	registry.says = "{\"error\":\"no answer\"}";
+	(void)look(f);
+	assert_true(result(f, &r));
+	assert_int_equal(r.state, BUILD_WAITING);
+	assert_string_equal(r.job, job_name);
+	registry.says = "{\"present\":false}";
+}
+
+static void a_waiting_build_keeps_the_first_name_if_the_setting_is_added(void **state)
+{
+	struct fixture *f = *state;
+
+	configure(f, "");
+	wait_for_the_registry(f, "online-store-kaniko");
+	configure(f, ",'buildNamespace':'builds'");
+	settle(f);
+	assert_true(job_runs(f));
+}
+
+static void a_waiting_build_gives_up_a_name_that_a_foreign_job_has_taken(void **state)
+{
+	struct fixture *f = *state;
+
+	wait_for_the_registry(f, JOB);
+	put(f, "Job", "builds", JOB, "");
+	settle(f);
+	assert_int_equal(f->memory.store.slots[KIND_JOB].n, 2);
+	assert_null(json_get(job(f), "spec"));
+}
+
 static void a_deleted_api_takes_its_job_and_not_that_of_its_namesake(void **state)
 {
 	struct fixture *f = *state;
@@ -606,6 +641,8 @@ int main(void)
 		OF_A_BUILD(a_missing_pull_password_is_reported_until_its_secret_exists),
 		OF_A_BUILD(a_new_build_namespace_rebuilds_nothing),
 		OF_A_BUILD(a_waiting_build_keeps_the_first_name_if_the_setting_is_removed),
+		OF_A_BUILD(a_waiting_build_keeps_the_first_name_if_the_setting_is_added),
+		OF_A_BUILD(a_waiting_build_gives_up_a_name_that_a_foreign_job_has_taken),
 		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
 		OF_A_BUILD(a_withdrawn_request_stops_its_job),
 		OF_A_BUILD(a_running_job_is_found_without_its_result),
