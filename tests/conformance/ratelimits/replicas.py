@@ -130,13 +130,14 @@ def a_rolling_update_takes_nothing_along(world, _):  # full (wide): it takes sec
 def an_owner_that_is_away_costs_nobody_his_answer(world, _):  # full (wide): it takes long
     text = contract(world, {}, []).replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 30')
     r = Replicas(world, 3, text)
-    frozen = r.all[2]
+    # A part is reserved only for a replica that DNS lists, and a cached answer may lack a later one.
+    frozen, *others = r.all
     signal_all(frozen, signal.SIGSTOP)
     passed_by = {}
     try:
         for i in range(12):  # of some of these counters it is the owner
             address = f"203.0.113.{i}"
-            passed_by[address] = sum(passed(g, PATH, 40, X_Forwarded_For=address)[0] for g in r.all[:2])
+            passed_by[address] = sum(passed(g, PATH, 40, X_Forwarded_For=address)[0] for g in others)
     finally:
         signal_all(frozen, signal.SIGCONT)
     assert all(20 <= n <= 30 for n in passed_by.values()), passed_by
