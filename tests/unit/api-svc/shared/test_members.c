@@ -1,4 +1,5 @@
 /* Members join, change and leave a SharedGateway without disturbing each other. */
+#include "api-svc/shared/packs.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -215,6 +216,39 @@ static void inputs_cached_before_a_restore_remove_no_member(void **state UNUSED)
 	assert_member_outlasts_cached(KIND_SECRET, "store.member-of.team");
 	assert_member_outlasts_cached(KIND_SECRET, "store-deny-lists");
 	assert_member_outlasts_cached(KIND_API, ALL_NAMES);
+}
+
+/* A replica has read the gateway and paused, while another one has packed an edit. */
+static void inputs_cached_for_an_outdated_status_undo_no_edit(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	struct object_cache *cache = object_cache_new();
+
+	sharing_protect(s);
+	sharing_settle(s);
+	s->rt.cache = cache;
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	struct json *earlier = json_dup(a, served_get(s, KIND_SHARED_GATEWAY, "team"));
+
+	s->rt.cache = NULL;
+	served_spec(s, "{'timeoutSeconds':77}");
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	sharing_settle(s);
+	const char *revision = sharing_file(s, "team", "store_revision");
+
+	store_update(&s->memory.store, ref_of(earlier), earlier, "test");
+	for (int i = 0; i < RELEASE_PACKS; i++) {
+		object_cache_forget(cache, a,
+			(struct ref){ KIND_SECRET, "shop", arena_printf(a, "team.release-%d", i) });
+		object_cache_forget(cache, a,
+			(struct ref){ KIND_SECRET, "shop", arena_printf(a, "team.access-%d", i) });
+	}
+	s->rt.cache = cache;
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	object_cache_free(cache);
+	sharing_assert_file(s, "team", "store_revision", revision);
+	sharing_assert_file(s, "team", "store_keys.json", "second");
 }
 
 static void access_and_policies_are_packed_while_member_and_gateway_are_invalid(void **state UNUSED)
@@ -440,6 +474,7 @@ int main(void)
 		cmocka_unit_test(only_secrets_that_the_member_controls_are_packed),
 		cmocka_unit_test(a_restore_interrupts_no_member),
 		cmocka_unit_test(inputs_cached_before_a_restore_remove_no_member),
+		cmocka_unit_test(inputs_cached_for_an_outdated_status_undo_no_edit),
 		cmocka_unit_test(
 			access_and_policies_are_packed_while_member_and_gateway_are_invalid),
 		cmocka_unit_test(a_member_is_reconciling_until_the_pods_have_its_new_password),
