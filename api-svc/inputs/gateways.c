@@ -135,17 +135,20 @@ const char *gateways_find_by_secret(const struct inputs *in, const char *secret)
 	return NULL;
 }
 
-const struct json *gateways_refusal(
-	const struct inputs *in, const char *gateway, const char *revision)
+struct member_admission gateways_admission(
+	const struct json *gateway, const char *member, const char *revision)
 {
-	const struct json *object = world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
+	json_foreach (entry, json_path(gateway, "status", "members", NULL)) {
+		if (!str_eq(json_get_str(entry, "name"), member) ||
+			!str_eq(json_get_str(entry, "revision"), revision))
+			continue;
+		const char *reason = json_get_str(entry, "reason");
 
-	json_foreach (member, json_path(object, "status", "members", NULL))
-		if (str_eq(json_get_str(member, "name"), in->name) &&
-			str_eq(json_get_str(member, "revision"), revision) &&
-			json_get_str(member, "reason") && json_get_str(member, "message"))
-			return member;
-	return NULL;
+		return (struct member_admission){ .is_admitted = !reason,
+			.reason = reason,
+			.message = json_get_str(entry, "message") };
+	}
+	return (struct member_admission){ 0 };
 }
 
 const char *gateways_host_refusal(const struct inputs *in, const char *name)

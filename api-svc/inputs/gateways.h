@@ -52,10 +52,16 @@ const struct json *gateways_secret(const struct inputs *in, const char *gateway)
 /* Returns the SharedGateway for which the API has a Secret of this name, or NULL. */
 const char *gateways_find_by_secret(const struct inputs *in, const char *secret);
 
-/* Returns the API's entry in status.members of a SharedGateway if that refuses the revision, and
- * otherwise NULL. */
-const struct json *gateways_refusal(
-	const struct inputs *in, const char *gateway, const char *revision);
+/* What a SharedGateway's status says of a member's revision. All fields are empty until the gateway
+ * has seen that revision. */
+struct member_admission {
+	bool is_admitted;
+	const char *reason; /* of a refusal */
+	const char *message;
+};
+
+struct member_admission gateways_admission(
+	const struct json *gateway, const char *member, const char *revision);
 
 /* Returns why allowedHosts refuses a name in spec.hosts, or NULL. Without that key, a gateway may
  * list any host, because only DNS leads callers to its load balancer. */

@@ -36,12 +36,12 @@ struct trial {
 	const char *name;
 	const struct json *live; /* the Secret, or NULL if it is missing */
 	const struct stage *wanted;
-	const char *gateway;	       /* the SharedGateway that packs the Secret, or NULL */
-	const struct json *not_packed; /* that gateway's refusal of the stage, or NULL */
-	bool is_mounted;	       /* the live Deployment or a SharedGateway uses the Secret */
-	bool is_written;	       /* the Secret has the wanted stage, as its newest one */
-	bool is_refused;	       /* a pod has refused the stage, now or earlier */
-	int64_t since_s;	       /* when the wanted stage was first offered */
+	const char *gateway;		   /* the SharedGateway that packs the Secret, or NULL */
+	struct member_admission admission; /* of the stage, by that gateway */
+	bool is_mounted; /* the live Deployment or a SharedGateway uses the Secret */
+	bool is_written; /* the Secret has the wanted stage, as its newest one */
+	bool is_refused; /* a pod has refused the stage, now or earlier */
+	int64_t since_s; /* when the wanted stage was first offered */
 
 	size_t n_pods;
 	size_t n_ready;
@@ -93,8 +93,11 @@ void stage_secret_need(const struct inputs *in, struct needs *n)
 
 	vec_foreach (const char *, name, &names) {
 		const struct json *secret = secret_get(in, name);
+		const char *gateway = gateways_find_by_secret(in, name);
 
 		need_kept_child(n, KIND_SECRET, in->ns, name);
+		if (gateway && secret_has(secret, STAGE_CANDIDATE))
+			need_child(n, KIND_SHARED_GATEWAY, in->ns, gateway); /* for its admission */
 		if (stage_secret_is_live(in, name) &&
 			(secret_has(secret, STAGE_CANDIDATE) ||
 				secret_has(secret, STAGE_NEW_ISSUERS)))
@@ -140,7 +143,9 @@ static struct trial trial_read(
 	struct trial t = { .in = in, .name = name, .live = live, .wanted = wanted };
 
 	t.gateway = gateways_find_by_secret(in, name);
-	t.not_packed = gateways_refusal(in, t.gateway, wanted->revision);
+	t.admission =
+		gateways_admission(world_get(in->world, KIND_SHARED_GATEWAY, in->ns, t.gateway),
+			in->name, wanted->revision);
 	t.is_mounted = stage_secret_is_live(in, name);
 	t.is_written =
 		str_eq(newest.revision, wanted->revision) && str_eq(newest.text, wanted->text);
@@ -151,7 +156,7 @@ static struct trial trial_read(
 		if (str_eq(r->secret, name))
 			trial_count(&t, r);
 	t.is_refused =
-		t.refusing || t.not_packed ||
+		t.refusing || t.admission.reason ||
 		(t.is_written && str_eq(meta_annotation(live, ANNOTATION_CANDIDATE), "refused"));
 	return t;
 }
@@ -218,6 +223,10 @@ static bool trial_is_open(const struct trial *t)
 	 * an edit that was undone. */
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return t->has_stale_pod;
+	/* Two replicas of api-svc can pack the same path for two members. Only one of them can
+	 * write the gateway's status. */
+	if (t->gateway && !t->admission.is_admitted)
+		return true;
 	/* Accept a policy update only after a pod has confirmed it. api-svc does not compile these
 	 * updates, and an invalid one would keep new pods from starting. */
 	if (t->wanted->is_policy_update)
@@ -232,10 +241,9 @@ static struct check trial_check(const struct trial *t, bool is_open)
 	const struct world *w = t->in->world;
 	struct arena *a = t->in->arena;
 
-	if (t->not_packed)
-		return check_again(
-			check_failed(a, COND_PROGRAMMED, json_get_str(t->not_packed, "reason"),
-				PATIENCE_PRUNE, "%s", json_get_str(t->not_packed, "message")),
+	if (t->admission.reason && t->admission.message)
+		return check_again(check_failed(a, COND_PROGRAMMED, t->admission.reason,
+					   PATIENCE_PRUNE, "%s", t->admission.message),
 			PLAN_POLL_S);
 	if (t->refusing) {
 		const char *why = json_get_str(json_get(t->refusing->body, "refused"), "message");

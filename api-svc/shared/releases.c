@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/shared/members.h"
@@ -14,6 +15,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
 
 /* New members leave room in a pack for edits, and edits leave room for policy updates and for minor
  * edits, such as the replacement of a key. */
@@ -38,6 +40,8 @@ struct offer {
 
 	struct pack *pack; /* NULL if the member is in none */
 	size_t bytes;	   /* its share of that pack */
+	struct stage packed_accepted;
+	struct stage packed_candidate;
 	struct neighbour neighbour;
 	const struct footprint *admitted; /* the newest that is, or NULL */
 	struct json *files;		  /* the admitted files */
@@ -84,26 +88,43 @@ static void footprint_hold(struct arena *a, struct offer *o, const struct footpr
 	vec_add(a, &o->neighbour.held, copy);
 }
 
-/* Lets the member keep the packed footprints, with those base paths that it still wants. If two
- * replicas of api-svc have packed a path for two members, the older API keeps it. */
-static void footprints_keep(const struct packing *g, struct offer *o, const struct json *packed)
+/* Lets the member keep a packed footprint, with those base paths that it still wants. */
+static void footprint_keep(const struct packing *g, struct offer *o, const struct stage *packed)
 {
 	struct arena *a = g->in->arena;
-	const struct stage stages[] = { stage_of_data(a, packed, false),
-		stage_of_data(a, packed, true) };
+	struct footprint f = footprint_read(a, packed);
+	struct vec wanted = { 0 };
 
-	for (size_t i = 0; i < ARRAY_LEN(stages); i++) {
-		struct footprint f = footprint_read(a, &stages[i]);
-		struct vec wanted = { 0 };
+	vec_foreach (char *, path, &f.paths.base)
+		if (vec_has_str(&o->neighbour.accepted.paths.base, path) ||
+			vec_has_str(&o->neighbour.newest.paths.base, path))
+			vec_add(a, &wanted, path);
+	f.paths.base = wanted;
+	if (wanted.n > 0 && footprint_is_free(g, o, &f, false))
+		footprint_hold(a, o, &f);
+}
 
-		vec_foreach (char *, path, &f.paths.base)
-			if (vec_has_str(&o->neighbour.accepted.paths.base, path) ||
-				vec_has_str(&o->neighbour.newest.paths.base, path))
-				vec_add(a, &wanted, path);
-		f.paths.base = wanted;
-		if (wanted.n > 0 && footprint_is_free(g, o, &f, false))
-			footprint_hold(a, o, &f);
+/* Returns whether the member has accepted its packed candidate, or may do so at any moment. */
+static bool packed_candidate_is_confirmed(const struct packing *g, const struct offer *o)
+{
+	const char *revision = o->packed_candidate.revision;
+
+	return str_eq(revision, o->accepted.revision) ||
+	       gateways_admission(g->in->world->root, o->member->name, revision).is_admitted;
+}
+
+/* If two replicas of api-svc have packed a path for two members, the one that the status has
+ * confirmed keeps it, and otherwise the older API. */
+static void footprints_keep(const struct packing *g)
+{
+	vec_foreach (struct offer *, o, &g->offers) {
+		footprint_keep(g, o, &o->packed_accepted);
+		if (packed_candidate_is_confirmed(g, o))
+			footprint_keep(g, o, &o->packed_candidate);
 	}
+	vec_foreach (struct offer *, o, &g->offers)
+		if (!packed_candidate_is_confirmed(g, o))
+			footprint_keep(g, o, &o->packed_candidate);
 }
 
 /* ---- admission ---- */
@@ -137,7 +158,8 @@ static struct offer *offer_read(const struct packing *g, struct member *m)
 		.accepted = footprint_read(in->arena, &o->accepted),
 		.newest = footprint_read(
 			in->arena, o->candidate.text ? &o->candidate : &o->accepted) };
-	footprints_keep(g, o, packed);
+	o->packed_accepted = stage_of_data(in->arena, packed, false);
+	o->packed_candidate = stage_of_data(in->arena, packed, true);
 	return o;
 }
 
@@ -270,6 +292,7 @@ void releases_pack(
 
 	vec_foreach (struct member *, m, members)
 		vec_add(in->arena, &g.offers, offer_read(&g, m));
+	footprints_keep(&g);
 	/* Accepted revisions come first, so they also keep their paths if the packs were deleted.
 	 */
 	vec_foreach (struct offer *, o, &g.offers)

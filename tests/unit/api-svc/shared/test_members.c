@@ -1,4 +1,5 @@
 /* Members join, change and leave a SharedGateway without disturbing each other. */
+#include "api-svc/names.h"
 #include "api-svc/shared/packs.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
@@ -117,6 +118,73 @@ static void the_earlier_member_keeps_its_base_path(void **state UNUSED)
 	sharing_says(s, KIND_API, "late", "Ready", "True");
 }
 
+/* Lets a member offer the base path /new, without a reconcile of the gateway. */
+static void contested_path_offer(struct served *s, const char *name)
+{
+	served_put(s, "API", name, "'spec':{'basePath':'/new'}");
+	sharing_reconcile(s, KIND_API, name);
+	served_answer_build(s, name);
+	sharing_reconcile(s, KIND_API, name);
+}
+
+static void object_put_back(struct served *s, const struct json *earlier)
+{
+	store_update(&s->memory.store, ref_of(earlier), json_dup(s->arena, earlier), "test");
+}
+
+static const struct json *pack_of(struct served *s, const char *name)
+{
+	for (int i = 0; i < RELEASE_PACKS; i++) {
+		const struct json *pack =
+			served_get(s, KIND_SECRET, arena_printf(s->arena, "team.release-%d", i));
+
+		if (json_path(pack, "data", arena_printf(s->arena, "%s_revision", name), NULL))
+			return json_dup(s->arena, pack);
+	}
+	fail_msg("no pack has %s", name);
+	return NULL;
+}
+
+/* Two replicas of api-svc have each admitted one member's candidate, in different packs. Only the
+ * winner's replica has written the status. */
+static void assert_status_decides(const char *winner, const char *loser, const char *kept_path)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_member(s, "younger", "/v2");
+	sharing_settle(s);
+	const struct json *gateway = json_dup(a, served_get(s, KIND_SHARED_GATEWAY, "team"));
+	const char *offer_name = names_member(a, loser, "team");
+	const struct json *old_offer = json_dup(a, served_get(s, KIND_SECRET, offer_name));
+
+	contested_path_offer(s, loser);
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	const struct json *offer = json_dup(a, served_get(s, KIND_SECRET, offer_name));
+	const struct json *pack = pack_of(s, loser);
+
+	assert_false(ref_eq(ref_of(pack), ref_of(pack_of(s, winner))));
+	object_put_back(s, gateway);
+	object_put_back(s, old_offer);
+	contested_path_offer(s, winner);
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	object_put_back(s, offer);
+	object_put_back(s, pack);
+
+	sharing_reconcile(s, KIND_API, loser);
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	sharing_settle(s);
+	sharing_says(s, KIND_API, winner, "Ready", "True");
+	sharing_says(s, KIND_API, loser, "Ready", "False BasePathTaken");
+	sharing_assert_file(s, "team", arena_printf(a, "%s_base-paths", loser), kept_path);
+}
+
+static void the_status_decides_a_path_that_two_replicas_have_packed(void **state UNUSED)
+{
+	assert_status_decides("store", "younger", "/v2");
+	assert_status_decides("younger", "store", "/v1");
+}
+
 static void members_report_a_deleted_gateway_and_return_with_it(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -229,7 +297,7 @@ static void inputs_cached_for_an_outdated_status_undo_no_edit(void **state UNUSE
 	sharing_settle(s);
 	s->rt.cache = cache;
 	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
-	struct json *earlier = json_dup(a, served_get(s, KIND_SHARED_GATEWAY, "team"));
+	const struct json *earlier = json_dup(a, served_get(s, KIND_SHARED_GATEWAY, "team"));
 
 	s->rt.cache = NULL;
 	served_spec(s, "{'timeoutSeconds':77}");
@@ -237,7 +305,7 @@ static void inputs_cached_for_an_outdated_status_undo_no_edit(void **state UNUSE
 	sharing_settle(s);
 	const char *revision = sharing_file(s, "team", "store_revision");
 
-	store_update(&s->memory.store, ref_of(earlier), earlier, "test");
+	object_put_back(s, earlier);
 	for (int i = 0; i < RELEASE_PACKS; i++) {
 		object_cache_forget(cache, a,
 			(struct ref){ KIND_SECRET, "shop", arena_printf(a, "team.release-%d", i) });
@@ -469,6 +537,7 @@ int main(void)
 		cmocka_unit_test(others_change_neither_a_member_nor_the_pods),
 		cmocka_unit_test(an_edited_document_is_tried_beside_the_accepted_one),
 		cmocka_unit_test(the_earlier_member_keeps_its_base_path),
+		cmocka_unit_test(the_status_decides_a_path_that_two_replicas_have_packed),
 		cmocka_unit_test(members_report_a_deleted_gateway_and_return_with_it),
 		cmocka_unit_test(a_deleted_secret_does_not_remove_its_member),
 		cmocka_unit_test(only_secrets_that_the_member_controls_are_packed),
