@@ -195,7 +195,7 @@ def connections_are_kept_for_probes_and_other_operations(world, _, workers):  # 
         calls = clients.hanging_calls(600)
         admitted = wait_for_decisions(gateway, backend, 600)
         assert 150 < admitted < 600
-        for connect in (clients.unfinished_head, clients.unfinished_http2_head, lambda: clients.http2(b"")):
+        for connect in (clients.unfinished_head, clients.unfinished_http2_head, clients.unused_http2_connection):
             times(150, connect)
             check_service(clients)
         assert gateway.metric(CLOSED) > 0

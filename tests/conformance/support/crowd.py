@@ -321,6 +321,11 @@ class Crowd(contextlib.ExitStack):
         more = h2.frame(h2.CONTINUATION, 0, 1, h2.literal(b"x", b"h" * 16000))
         self.http2(h2.frame(h2.HEADERS, h2.END_STREAM, 1, h2.get(b"/shop/fine")) + more * 4)
 
+    def unused_http2_connection(self):
+        """Sends no request. A full gateway keeps only the newest of these, so it may close one during a slow handshake."""
+        with contextlib.suppress(ConnectionResetError, BrokenPipeError, ssl.SSLEOFError):
+            self.http2(b"")
+
 
 if __name__ == "__main__":
     allow_descriptors()
