@@ -29,7 +29,6 @@ struct cluster {
 	const struct cluster *shared; /* has the objects that `objects` lacks; may be NULL */
 	const char *system_ns;
 	bool is_complete;	/* an object that it lacks does not exist in the real cluster */
-	bool runs_this_version; /* of the operator, so no upgrade lies ahead */
 	const struct json *env; /* passed to each struct world */
 	struct vec problems;	/* const char *: the messages of failed conditions */
 	bool has_mesh;		/* it serves the kinds of Istio */

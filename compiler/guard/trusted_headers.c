@@ -149,11 +149,6 @@ static void wider_headers_add(struct arena *a, const struct model_operation *bel
 	}
 }
 
-void trusted_headers_add_wider(struct arena *a, const struct model_operation *op, struct vec *names)
-{
-	wider_headers_add(a, op, op, &(struct map){ 0 }, names);
-}
-
 /* Gives the operation its own copy of the request headers, with these names withheld. */
 static void operation_withhold(struct arena *a, struct model_operation *op, const struct vec *names)
 {
@@ -177,7 +172,7 @@ static void model_withhold(struct reader *whole, const struct model *m, const st
 			vec_foreach (const char *, name, unmatched)
 				if (!header_rules_set(op->contract.traffic->request_headers, name))
 					name_add(whole->a, &names, name);
-			trusted_headers_add_wider(whole->a, op, &names);
+			wider_headers_add(whole->a, op, op, &(struct map){ 0 }, &names);
 			if (names.n > HEADER_RULES_MAX_WITHHELD)
 				reader_refuse(whole, "LimitExceeded",
 					(struct place){ .path = "headers" },

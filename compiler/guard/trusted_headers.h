@@ -17,8 +17,4 @@
  * after routes_check and rivals_find, which relate the operations. */
 void trusted_headers_withhold(struct reader *whole, const struct vec *models);
 
-/* Adds the headers (const char *) that are withheld from the operation because of wider ones. */
-void trusted_headers_add_wider(
-	struct arena *a, const struct model_operation *op, struct vec *names);
-
 #endif

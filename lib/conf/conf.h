@@ -278,10 +278,6 @@ struct conf_input {
 void conf_input_set(struct conf_input *in, enum conf_object o, const struct json *object,
 	const struct json *status);
 
-/* Returns whether the ConfigMap is missing and has no last valid values, so that the strict values
- * of a new installation apply to it. */
-bool conf_takes_strict_values(const struct conf_input *in, enum conf_object o);
-
 void conf_read(struct arena *a, const struct conf_input *in, struct conf *ret, struct findings *f);
 
 /* Returns conf.inherited_labels for a service that needs no other key. The arguments are the

@@ -167,7 +167,9 @@ static bool chart_has_rendered(const struct conf_input *in, enum conf_object o)
 	return json_get(in->kept[o], conf_object_name(o)) != NULL;
 }
 
-bool conf_takes_strict_values(const struct conf_input *in, enum conf_object o)
+/* Returns whether the ConfigMap is missing and has no last valid values, so that the strict values
+ * of a new installation apply to it. */
+static bool conf_takes_strict_values(const struct conf_input *in, enum conf_object o)
 {
 	bool has_strict_keys = false;
 

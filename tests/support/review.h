@@ -1,14 +1,4 @@
-/* `apictl check -A` over the API server in memory of served.h. Unless a test creates the ConfigMap
- * operator-status, an upgrade lies ahead, so the finders of cli/manifests/review/changes.h run.
- * A finder's test shows the finding, and that its remedy ends it:
- *
- *	struct served *s = served_new(a);
- *
- *	served_spec(s, AFFECTED);
- *	review_assert_has(s, "error ChangedByUpgrade: API shop/store: MESSAGE");
- *	served_spec(s, CORRECTED);
- *	review_assert_lacks(s, "MESSAGE");
- */
+/* `apictl check -A` over the API server in memory of served.h. */
 #ifndef TESTS_SUPPORT_REVIEW_H
 #define TESTS_SUPPORT_REVIEW_H
 

@@ -1,7 +1,6 @@
 #include "cli/manifests/review/findings.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -43,22 +42,4 @@ void review_add(
 		r->diagnostics->errors++;
 	else
 		r->diagnostics->warnings++;
-}
-
-void review_change(struct review *r, const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	review_add(r, TOOLKIT_ERROR, "ChangedByUpgrade", arena_vprintf(r->arena, fmt, ap));
-	va_end(ap);
-}
-
-void review_possible_change(struct review *r, const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	review_add(r, TOOLKIT_WARNING, "ChangedByUpgrade", arena_vprintf(r->arena, fmt, ap));
-	va_end(ap);
 }

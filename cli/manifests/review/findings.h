@@ -18,12 +18,4 @@ struct review {
 void review_add(
 	struct review *r, enum toolkit_severity severity, const char *code, const char *message);
 
-/* Adds the error ChangedByUpgrade. The message names the field or the calls, what changes for them,
- * and what to do before the upgrade. */
-void review_change(struct review *r, const char *fmt, ...) PRINTF_LIKE(2, 3);
-
-/* Adds the same as a warning, for a change that matters only if callers, a proxy or a service
- * behave in a way that no object shows. */
-void review_possible_change(struct review *r, const char *fmt, ...) PRINTF_LIKE(2, 3);
-
 #endif

@@ -6,13 +6,10 @@
 #include "api-svc/inputs/warnings.h"
 #include "api-svc/reconcile.h"
 #include "cli/manifests/cluster.h"
-#include "cli/manifests/review/changes.h"
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/release.h"
-#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "lib/base/version.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
 #include "lib/plan/plan.h"
@@ -55,32 +52,16 @@ static void checks_report(struct review *r, const struct plan *p, const char *sk
 static void service_result_report(void *arg, const struct plan *p)
 {
 	struct review *r = arg;
-	struct findings ignored;
-	struct security s = { 0 };
 
 	r->object = p->world->root_ref;
 	checks_report(r, p, NULL);
-	if (r->object.kind != KIND_SECURITY || r->cluster->runs_this_version)
-		return;
-	findings_init(&ignored, p->arena);
-	security_decode(p->arena, p->world->root, &s, &ignored);
-	changes_of_security(r, &s);
 }
 
 void review_installation(struct arena *a, struct cluster *c, struct toolkit_diagnostics *ret)
 {
-	struct review r = { .cluster = c,
-		.object = { KIND_CONFIG_MAP, c->system_ns, conf_object_name(CONF_CONTROLLER) },
-		.arena = a,
-		.diagnostics = ret };
-	const struct json *status =
-		cluster_get(c, (struct ref){ KIND_CONFIG_MAP, c->system_ns, CONF_STATUS });
+	struct review r = { .cluster = c, .arena = a, .diagnostics = ret };
 
-	c->runs_this_version =
-		str_eq(json_get_str(json_get(status, "data"), CONF_STATUS_VERSION), APIM_VERSION);
 	release_review_operator(&r);
-	if (!c->runs_this_version)
-		changes_of_installation(&r);
 	cluster_run_services(c, service_result_report, &r);
 }
 
@@ -114,6 +95,4 @@ void review_gateway(
 	if (build.is_compiled)
 		warnings_report(&r, &in, &build);
 	release_review_gateway(&r, &in);
-	if (root.kind == KIND_API && !c->runs_this_version)
-		changes_of_api(&r, &in, build.contract);
 }
