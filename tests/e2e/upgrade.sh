@@ -2,7 +2,7 @@
 # What the scenarios 62 share: the previous release is built and installed, its APIs get requests, and this tree replaces it.
 # Sourced after lib.sh.
 only_locally "it installs another operator"
-release=67841496
+release=8f477712
 old=$TREE/build/$release # kept: the next run compiles nothing
 samples=$TREE/deploy/samples
 apis=(applied inventory-sc petstore-basic petstore-key petstore-rate products-pj)

@@ -3,6 +3,7 @@
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cluster/view.h"
 #include "cli/manifests/commands.h"
+#include "cli/manifests/review/release.h"
 #include "cli/manifests/review/review.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
@@ -123,14 +124,16 @@ bool check_cluster(
 	struct cluster c = { .arena = cli->arena,
 		.system_ns = s.system_ns,
 		.is_complete = true,
-		/* Nothing is built or run, so these names only need to be valid. */
-		.env = json_format(cli->arena,
-			"{'TOOLKIT_IMAGE':'toolkit','RUNTIME_IMAGE':'gateway','KANIKO_IMAGE':'kaniko'}"),
 		.has_mesh = mesh_is_installed(&s),
 		.fetch = object_fetch,
 		.list = list_fetch,
 		.arg = &s };
+	const char *runtime = release_runtime_image(&c);
 
+	/* Nothing is built or run, so the other names only need to be valid. */
+	c.env = json_format(cli->arena,
+		"{'TOOLKIT_IMAGE':'toolkit','RUNTIME_IMAGE':%s,'KANIKO_IMAGE':'kaniko'}",
+		runtime ? runtime : "gateway");
 	review_installation(cli->arena, &c, ret);
 	gateways_review(&s, &c, &shared, ret);
 	gateways_review(&s, &c, &apis, ret);

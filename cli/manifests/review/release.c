@@ -4,6 +4,7 @@
 
 #include "api-svc/image/pinned.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/pod.h"
 #include "cli/manifests/cluster.h"
 #include "cli/manifests/review/findings.h"
 #include "lib/base/str.h"
@@ -37,9 +38,32 @@ void release_review_operator(const struct review *r)
 		(!version || strverscmp(version, APIM_PREVIOUS_VERSION) < 0))
 		review_add(&of_status, TOOLKIT_ERROR, CODE,
 			"the operator is older than " APIM_PREVIOUS_VERSION
-			", so its gateways would check less during an upgrade to " APIM_VERSION
+			", so its gateways could miss revocations during an upgrade to " APIM_VERSION
 			"; upgrade to " APIM_PREVIOUS_VERSION
 			" first, with the apictl of that version" GUIDE);
+}
+
+const char *release_runtime_image(const struct cluster *c)
+{
+	const struct json *deployment =
+		cluster_get(c, (struct ref){ KIND_DEPLOYMENT, c->system_ns, "api-svc" });
+	const struct json *container = pod_member(
+		json_path(deployment, "spec", "template", NULL), "containers", "api-svc");
+
+	json_foreach (variable, json_get(container, "env"))
+		if (str_eq(json_get_str(variable, "name"), "RUNTIME_IMAGE"))
+			return json_get_str(variable, "value");
+	return NULL;
+}
+
+/* The annotation describes only the newest template, so the rollout must have ended, too. */
+static bool pods_run_runtime(const struct json *deployment, const char *runtime)
+{
+	const struct json *status = json_get(deployment, "status");
+
+	return str_eq(meta_annotation(deployment, ANNOTATION_RUNTIME), runtime) &&
+	       json_get_int(status, "observedGeneration", 0) >= meta_generation(deployment) &&
+	       json_get_int(status, "updatedReplicas", 0) >= json_get_int(status, "replicas", 0);
 }
 
 void release_review_gateway(struct review *r, const struct inputs *in)
@@ -52,11 +76,10 @@ void release_review_gateway(struct review *r, const struct inputs *in)
 
 	if (!is_own || !str_eq(operator_version(r->cluster), APIM_PREVIOUS_VERSION))
 		return;
-	/* 0.10.0 is the first release that writes this annotation. */
-	if (!meta_annotation(deployment, ANNOTATION_RUNTIME) ||
+	if (!pods_run_runtime(deployment, in->conf.runtime_image) ||
 		str_eq(json_get_str(programmed, "reason"), REASON_IMAGE_WITHOUT_DOCUMENTS))
 		review_add(r, TOOLKIT_ERROR, CODE,
-			"its pods are older than " APIM_PREVIOUS_VERSION
-			", and would check less during the upgrade; wait until the operator has replaced them, "
+			"its pods may be older than " APIM_PREVIOUS_VERSION
+			", and could miss revocations during the upgrade; wait until the operator has replaced them, "
 			"and resolve any problem in the status" GUIDE);
 }

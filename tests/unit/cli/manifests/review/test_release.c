@@ -1,8 +1,6 @@
 /* `apictl check -A` sends an installation that is too old through the previous release. */
-#include "api-svc/image/pinned.h"
 #include "lib/base/arena.h"
 #include "lib/base/version.h"
-#include "lib/json/json.h"
 #include "tests/support/review.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
@@ -16,7 +14,7 @@ static void only_the_previous_release_is_upgraded_directly(void **state UNUSED)
 
 	served_configure(s, "operator-status", "{'ConfigurationValid':'True'}");
 	review_assert_has(s, TOO_OLD "the operator is older than " APIM_PREVIOUS_VERSION);
-	served_configure(s, "operator-status", "{'OperatorVersion':'0.9.0'}");
+	served_configure(s, "operator-status", "{'OperatorVersion':'0.10.0'}");
 	review_assert_has(s, TOO_OLD);
 	served_configure(s, "operator-status", "{'OperatorVersion':'" APIM_PREVIOUS_VERSION "'}");
 	review_assert_lacks(s, TOO_OLD);
@@ -24,25 +22,45 @@ static void only_the_previous_release_is_upgraded_directly(void **state UNUSED)
 	review_assert_lacks(s, TOO_OLD);
 }
 
-static void runtime_annotation_remove(struct served *s, const char *name)
-{
-	struct json *deployment = json_dup(s->arena, served_get(s, KIND_DEPLOYMENT, name));
+#define OLD_PODS "error UpgradeNotSupported: API shop/store: its pods may be older"
 
-	json_remove(json_sub(s->arena, json_sub(s->arena, deployment, "metadata"), "annotations"),
-		ANNOTATION_RUNTIME);
-	store_update(&s->memory.store, ref_of(deployment), deployment, "test");
+/* The gateways of served.h have the runtime image g:1. */
+static void previous_release_install(struct served *s, const char *runtime)
+{
+	served_configure(s, "operator-status", "{'OperatorVersion':'" APIM_PREVIOUS_VERSION "'}");
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'Deployment','metadata':{'namespace':'wso2-system','name':'api-svc'},"
+			"'spec':{'template':{'spec':{'containers':[{'name':'api-svc','env':["
+			"{'name':'TOOLKIT_IMAGE','value':'t:1'},{'name':'RUNTIME_IMAGE','value':'%s'}]}]}}}}",
+			runtime));
 }
 
-static void a_gateway_is_listed_until_the_previous_release_has_rolled_it_out(void **state UNUSED)
+static void a_gateway_is_listed_until_it_has_the_operators_runtime(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = sharing_new(a);
+	struct served *s = served_new(a);
 
-	served_configure(s, "operator-status", "{'OperatorVersion':'" APIM_PREVIOUS_VERSION "'}");
-	sharing_settle(s);
+	served_settle(s);
+	previous_release_install(s, "g:1");
 	review_assert_lacks(s, "UpgradeNotSupported");
-	runtime_annotation_remove(s, "store");
-	review_assert_has(s, "error UpgradeNotSupported: API shop/store: its pods are older");
+	previous_release_install(s, "g:2");
+	review_assert_has(s, OLD_PODS);
+	served_configure(s, "controller-config", "{'mgwRuntimeImg':'g:1'}");
+	review_assert_lacks(s, "UpgradeNotSupported");
+}
+
+static void so_is_one_whose_rollout_has_left_older_pods(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	previous_release_install(s, "g:1");
+	served_put(s, "Deployment", "store", "'status':{'replicas':2,'updatedReplicas':1}");
+	review_assert_has(s, OLD_PODS);
+	served_put(s, "Deployment", "store", "'status':{'replicas':1,'observedGeneration':0}");
+	review_assert_has(s, OLD_PODS);
 }
 
 static void so_is_a_shared_gateway(void **state UNUSED)
@@ -50,11 +68,11 @@ static void so_is_a_shared_gateway(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = sharing_with_member(a);
 
-	served_configure(s, "operator-status", "{'OperatorVersion':'" APIM_PREVIOUS_VERSION "'}");
+	previous_release_install(s, "g:1");
 	review_assert_lacks(s, "UpgradeNotSupported");
-	runtime_annotation_remove(s, "team");
+	previous_release_install(s, "g:2");
 	review_assert_has(
-		s, "error UpgradeNotSupported: SharedGateway shop/team: its pods are older");
+		s, "error UpgradeNotSupported: SharedGateway shop/team: its pods may be older");
 }
 
 static void so_is_an_api_whose_image_has_no_documents(void **state UNUSED)
@@ -62,18 +80,19 @@ static void so_is_an_api_whose_image_has_no_documents(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_new(a);
 
-	served_configure(s, "operator-status", "{'OperatorVersion':'" APIM_PREVIOUS_VERSION "'}");
+	previous_release_install(s, "g:1");
 	served_settle(s);
 	served_put(s, "API", "store",
 		"'status':{'conditions':[{'type':'Programmed','status':'False','reason':'ImageWithoutDocuments'}]}");
-	review_assert_has(s, "error UpgradeNotSupported: API shop/store");
+	review_assert_has(s, OLD_PODS);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_previous_release_is_upgraded_directly),
-		cmocka_unit_test(a_gateway_is_listed_until_the_previous_release_has_rolled_it_out),
+		cmocka_unit_test(a_gateway_is_listed_until_it_has_the_operators_runtime),
+		cmocka_unit_test(so_is_one_whose_rollout_has_left_older_pods),
 		cmocka_unit_test(so_is_a_shared_gateway),
 		cmocka_unit_test(so_is_an_api_whose_image_has_no_documents),
 	};
