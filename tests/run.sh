@@ -34,7 +34,7 @@ if preflight=$(deploy/local/preflight.sh cluster 2>&1); then
 elif [[ -z ${FULL:-} ]]; then
 	cluster_obstacle=${preflight##*$'\n'} STAGES=9
 else
-	printf '%s\n' "$preflight" "Without FULL, 'make test' runs the tests that need no cluster. CI runs the part wide for every pull request." >&2
+	printf '%s\n' "$preflight" "Without FULL, 'make test' runs the tests that need no cluster. CI runs the parts wide and system for every pull request." >&2
 	exit 1
 fi
 STAGE_LOGS=$PWD/build/logs/test
@@ -121,7 +121,6 @@ every_change_run() {
 wide_run() {
 	stage_begin "conformance: wide" make conformance PART=wide
 	stage "simulation: wide" job_run make sim FROM=33 SEEDS=96
-	servers_run wide
 	stage_join "conformance: wide"
 }
 

@@ -11,4 +11,4 @@ jobs:
   test:
     uses: ./.github/workflows/make.yaml
     with:
-      targets: '["lint", "sanitize", "test", "test FULL=wide", "test FULL=features", "test FULL=outages", "demo"]'
+      targets: '["lint", "sanitize", "test", "test FULL=wide", "test FULL=system", "test FULL=features", "test FULL=outages", "demo"]'

@@ -40,7 +40,7 @@ trap 'install_from "$release"' EXIT
 install_from "$san"
 loosen
 status=0
-(($#)) || for part in '' wide features outages; do make e2e FULL="$part" || status=$?; done
+(($#)) || for part in '' system features outages; do make e2e FULL="$part" || status=$?; done
 for pattern in "$@"; do make e2e FULL= E2E="$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then

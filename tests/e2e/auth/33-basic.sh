@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 3: users and passwords; a new password reaches a running gateway.
-# full (wide): conformance tests cover the same credentials
+# full (system): conformance tests cover the same credentials
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "users are let in by their passwords, which may change"

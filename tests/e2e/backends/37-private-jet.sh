@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 7: a backend that the operator runs, and what its edits touch.
-# full (wide): golden tests cover TargetEndpoints
+# full (system): golden tests cover TargetEndpoints
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "a TargetEndpoint with an image is a backend of its own"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 6: limits of an operation, of an application, of a subscription; what becomes of an edit of one of them.
 # long: it waits for minutes
-# full (wide): it waits for the clock
+# full (system): it waits for the clock
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "calls are limited as policies, documents and tokens say"

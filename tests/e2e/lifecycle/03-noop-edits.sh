@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An edit that changes nothing builds nothing and restarts nothing.
-# full (wide): golden tests cover the same edits
+# full (system): golden tests cover the same edits
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "edits without meaning build nothing and restart nothing"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A broken document is told, with place and remedy, and never reaches a Job or a pod.
-# full (wide): unit tests cover the same errors
+# full (system): unit tests cover the same errors
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "a broken document is told and the gateway goes on serving"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Deleting an API removes all that was made for it and nothing else; documents of a person stay.
-# full (wide): scenario 01 deletes an API, too
+# full (system): scenario 01 deletes an API, too
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "deleting an API removes its children and touches nobody else"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What a person sees: columns, waiting, the story in events, CloudEvents on the bus.
-# full (wide): it needs metrics-server
+# full (system): it needs metrics-server
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "status and events tell what happens"

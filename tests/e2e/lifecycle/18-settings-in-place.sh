@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Edits of settings reach the one running pod, and an issuer without keys is not taken.
-# full (wide): conformance tests cover edits in place
+# full (system): conformance tests cover edits in place
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "settings apply in place"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The second half of the article: portal, environment, login, import, token with one command, call.
-# full (wide): integration tests cover the portal
+# full (system): integration tests cover the portal
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "an API in the portal, and a token for it with one command"

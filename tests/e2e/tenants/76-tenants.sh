@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The defaults of a new installation, and a backend's password from a Secret (docs/security.md).
-# full (wide): unit tests cover the isolation of tenants
+# full (system): unit tests cover the isolation of tenants
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "a password goes only to its backend, and an API cannot weaken its gateway"

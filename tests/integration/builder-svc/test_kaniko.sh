@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_kaniko.sh: /kaniko/build with Kaniko's executor and a registry. Each build has a root folder of its own.
-# full (wide): it needs skopeo and a registry
+# full (system): it needs skopeo and a registry
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_proof_pipe.sh: the two stages of a build run side by side, and only a proven image reaches the registry.
-# full (wide): it needs skopeo and a registry
+# full (system): it needs skopeo and a registry
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_alerts.sh: promtool tests the alert rules, and parses the queries of the dashboards.
-# full (wide): it needs promtool
+# full (system): it needs promtool
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 promtool=build/tools/promtool/bin/promtool

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_apt.sh: deploy/local/apt.sh on a machine with Docker's own packages. apt only simulates, on a copy of the package database.
-# full (wide): it needs root
+# full (system): it needs root
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

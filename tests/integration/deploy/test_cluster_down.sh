@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_cluster_down.sh: while the local cluster is down, its scripts stop before they connect.
 # The test has a network without a route, and does not see a cluster that runs on this machine.
-# full (wide): it needs root
+# full (system): it needs root
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 [[ ${1:-} == --unshared ]] || exec unshare --net --mount "$0" --unshared

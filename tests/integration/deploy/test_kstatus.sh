@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_kstatus.sh: what Flux and others think of our objects, by the library that they ask: kstatus. Statuses are those that the
 # services decide (tests/golden) and what a real API server shows before any of them has looked.
-# full (wide): it needs kstatus
+# full (system): it needs kstatus
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_oci.sh: deploy/dist/oci.py writes the image that buildah builds from the same context.
-# full (wide): buildah needs root
+# full (system): buildah needs root
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_preflight.sh: the local cluster's scripts on other machines: their system, routes, firewall and proxy. It has its own network.
-# full (wide): it needs root
+# full (system): it needs root
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 [[ ${1:-} == --unshared ]] || exec unshare --net --mount "$0" --unshared

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_quickstart.sh: what quickstart.sh checks before it changes a cluster. tests/e2e/quickstart runs the installation.
-# full (wide): it needs Helm
+# full (system): it needs Helm
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_rights.sh: the six services, each with the account and the bus user that the manifests give it, do all that they do for
 # an API, against a real API server and bus. APICTL names another apictl; the services stand beside it.
-# full (wide): the scenarios run with the same roles
+# full (system): the scenarios run with the same roles
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_stages.sh: deploy/stage.sh, by which make demo and make test run their parts.
-# full (wide): it needs root
+# full (system): it needs root
 # shellcheck disable=SC2016,SC2317 # the jobs expand their variables; tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

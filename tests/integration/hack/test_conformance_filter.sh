@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_conformance_filter.sh: which tests make conformance CASES=… selects. No gateway is started.
-# full (wide): it collects all conformance tests several times
+# full (system): it collects all conformance tests several times
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

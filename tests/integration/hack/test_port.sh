@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_port.sh: tests/port.sh, which gives each server of a test its port.
-# full (wide): it tests only the harness
+# full (system): it tests only the harness
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

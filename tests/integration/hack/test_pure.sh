@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_pure.sh: make check-pure (hack/pure.sh) finds I/O in each pure part. One object file of a copy of the build is given a call.
-# full (wide): it tests only a check
+# full (system): it tests only a check
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

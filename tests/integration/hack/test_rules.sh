@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_rules.sh: which files make check looks at (hack/rules.mk), in a small repository of its own.
-# full (wide): it needs the linters
+# full (system): it needs the linters
 # shellcheck disable=SC2016,SC2317 # the fault is not to be expanded; tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_run.sh: how make test runs its stages and ends (tests/run.sh), in a tree whose tests and cluster are one-line scripts.
-# full (wide): it tests only the harness
+# full (system): it tests only the harness
 # shellcheck disable=SC2016,SC2317 # the scripts expand their variables; tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_try.sh: make try and make try-stop: a gateway with a sample API, without a cluster.
-# full (wide): it builds and starts several gateways
+# full (system): it builds and starts several gateways
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed

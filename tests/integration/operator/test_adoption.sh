@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_adoption.sh: the services adopt their children after a restore, with a real API server and the rights of the manifests.
-# full (wide): unit tests and the simulation restore objects, too
+# full (system): unit tests and the simulation restore objects, too
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_builds.sh: api-svc, builder-svc and the watcher against a real API server, bus and registry. What the Job controller and
 # kubelet would say is said by hand, so that every turn a build can take is taken. APICTL names an apictl beside the services.
-# full (wide): the scenarios build with Kaniko
+# full (system): the scenarios build with Kaniko
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

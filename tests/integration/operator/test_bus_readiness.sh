@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_bus_readiness.sh: the probe of bus-access beside one of three real servers. The ports are those of a pod, so it runs in a network
 # namespace. The probe needs no API server.
-# full (wide): it needs a network namespace
+# full (system): it needs a network namespace
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 [[ -n ${OWN_NETWORK:-} ]] || OWN_NETWORK=1 APISERVER=https://127.0.0.1:6443 exec unshare --map-root-user --net "$0"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_callers.sh: `deny` and `consumers` on their way from a Security to the Secrets that pods mount, against a real API server and
 # bus, with the operator's own rights.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

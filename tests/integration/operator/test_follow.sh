@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_follow.sh: spec.definition.fromService with a real API server and bus, and the rights of the manifests.
 # A web server on the loopback address stands for the pod. Nothing is built.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

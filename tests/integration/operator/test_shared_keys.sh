@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test_shared_keys.sh: searches every place that the operator writes to for a Security's shared key, with a real API server, bus and
 # registry. Only the Secrets that carry credentials may have it.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

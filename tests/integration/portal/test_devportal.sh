@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_devportal.sh: the pages for developers in a real browser, from finding an operation to its first answer by a real gateway.
-# full (wide): it needs a browser
+# full (system): it needs a browser
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

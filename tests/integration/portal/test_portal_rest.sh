@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_portal_rest.sh: APIs and applications over HTTP, stored in a real API server, with two replicas.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317,SC2154 # tests are called by name; variables of portal.sh
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_portal_tokens.sh: the token service in two replicas, checked by openssl.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

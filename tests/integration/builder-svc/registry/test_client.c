@@ -1,6 +1,6 @@
 /* The registry client against Debian's docker-registry: open, with a password file, with a token
  * service; and Amazon's tokens. */
-/* full (wide): it needs moto */
+/* full (system): it needs moto */
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <sched.h>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_apictl.sh: apictl against a real API server, with the words that users see. APICTL names another binary.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

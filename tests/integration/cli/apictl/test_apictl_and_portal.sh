@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_apictl_and_portal.sh: apictl against portal-svc, as the tutorial has it.
-# full (wide): it starts an API server, and unit tests cover the same features
+# full (system): it starts an API server, and unit tests cover the same features
 # shellcheck disable=SC2317,SC2119 # tests are called by name; one replica
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_diff.sh: apictl diff against a real API server, with the callers from a real portal and bus.
-# full (wide): it starts an API server, and unit tests cover the comparison
+# full (system): it starts an API server, and unit tests cover the comparison
 # shellcheck disable=SC2317,SC2119 # tests are called by name; one replica
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_diff.sh: which changes toolkit diff calls breaking.
-# full (wide): it compares many schemas with a validator
+# full (system): it compares many schemas with a validator
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/cli/toolkit/lib.sh

@@ -1,5 +1,5 @@
 /* The calls of struct kube_ops against a real API server (run under with-apiserver.sh). */
-/* full (wide): the other tests use the same client */
+/* full (system): the other tests use the same client */
 #include <signal.h>
 #include <unistd.h>
 

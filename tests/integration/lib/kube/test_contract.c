@@ -1,6 +1,6 @@
 /* The API server in memory (tests/support/store.h) answers what a real one answers: one table of
  * calls is made to both, and what comes back is compared. Run under with-apiserver.sh. */
-/* full (wide): it tests the simulated API server */
+/* full (system): it tests the simulated API server */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* Who a client is to a real API server, and who the server is (run under with-apiserver.sh). */
-/* full (wide): it starts an API server, and unit tests cover the same features */
+/* full (system): it starts an API server, and unit tests cover the same features */
 #include <unistd.h>
 
 #include "lib/kube/config.h"

@@ -1,5 +1,5 @@
 /* Watches against a real API server (run under with-apiserver.sh). */
-/* full (wide): the watcher's tests cover watches */
+/* full (system): the watcher's tests cover watches */
 #include <signal.h>
 #include <unistd.h>
 
