@@ -49,6 +49,7 @@ spec:
   consumers:
     - {name: job, keySha256: [923638bdd0cf9bf0576400fe6b9cb37aac6dc9e534d4c9112951d82ea8f0e1d6]}
     - {name: shop, keySha256: [e3bc37da45d4d6836655461b7a9461f58ac4f84f2d1297d0d2eca9d62a35c322], claims: {tenant: red}}
+    - {name: gold, keySha256: [c3635a01956400bce6d26c8233e69d9ff25cd0cb58dbb602aa5b40d788cf2176], plan: together}
   deny: [{claim: tenant, values: [blue]}]
 ---
 apiVersion: wso2.com/v1alpha1
@@ -77,6 +78,11 @@ apiVersion: wso2.com/v1alpha1
 kind: RateLimiting
 metadata: {name: yearly, namespace: team}
 spec: {type: advance, timeUnit: year, unitTime: 1, requestCount: {limit: 365}}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: together, namespace: team}
+spec: {type: subscription, timeUnit: month, unitTime: 1, requestCount: {limit: 50}, countTogether: true}
 ---
 apiVersion: wso2.com/v1alpha1
 kind: RateLimiting

@@ -47,6 +47,7 @@ callers() {
 	"$1" 10 /reports api_key test-value-of-partners-shop
 	"$1" 11 /orders api_key test-value-of-partners-shop
 	"$1" 12 /orders authorization "$token"
+	"$1" 13 /orders api_key test-value-of-partners-gold
 }
 calls_make() { curl -sS --fail-with-body -H "$3: $4" "http://127.0.0.1:$http/metered$2#[1-$1]"; }
 next_call() {
@@ -56,22 +57,26 @@ next_call() {
 			 remaining: ."ratelimit-remaining" | tonumber, reset: ."ratelimit-reset" | tonumber}'
 }
 # The client ends a message with three line feeds.
-batch() {
+batch() { # LOG SEQUENCE
 	nats --no-context -s "nats://$bus" --user "$(<"$TMP/replicas/username")" --password "$(<"$TMP/replicas/password")" \
-		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $1, \"next_by_subj\": \"quotas.$replicas\"}" | head -c -3 | base64 -w0
+		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $2, \"next_by_subj\": \"quotas.$1\"}" | head -c -3 | base64 -w0
+}
+batches() { # LOG
+	local text all=()
+	while text=$(batch "$1" $((${#all[@]} + 1))) && [[ $text == QVBR* ]]; do all+=("$text"); done
+	jq -ne '$ARGS.positional | select(length > 0)' --args "${all[@]}"
 }
 
 gateway_start
 callers calls_make
 gateway_stop
-batches=()
-while text=$(batch $((${#batches[@]} + 1))) && [[ $text == QVBR* ]]; do batches+=("$text"); done
-((${#batches[@]} > 0))
+batches=$(batches "$replicas")
+plan_batches=$(batches mgw-plans)
 files=$(tar -C "$stream" -cz . | base64 -w0)
 gateway_start
 callers next_call >"$TMP/callers"
 gateway_stop
 jq -n --arg files "$files" --arg replicas "$replicas" --argjson login "$login" --argjson credentials "$credentials" --slurpfile callers "$TMP/callers" \
 	--argjson bus "$(entries apim-bus-credentials wso2-system)" --arg path ".${stream#"$STORE_DIR"}" --argjson config "$(<"$stream/meta.inf")" \
-	'{namespace: "team", gatewayKey: $bus."gateway-key", $login, stream: {$path, $config, $files}, $replicas, batches: $ARGS.positional, $credentials, $callers}' \
-	--args "${batches[@]}" >"$out/quotas.json"
+	'{namespace: "team", gatewayKey: $bus."gateway-key", $login, stream: {$path, $config, $files}, $replicas, $batches, $planBatches, $credentials, $callers}' \
+	--argjson batches "$batches" --argjson planBatches "$plan_batches" >"$out/quotas.json"

@@ -232,7 +232,8 @@ as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inb
 for days_ago in 3 0; do
 	as_user gateway "$GATEWAY_PASSWORD" evt.usage.default.store -H ce-subject:default/store "$(jq -n --arg to "$(date -u -d "-$days_ago days" +%FT%TZ)" \
 		--arg key "${client%%:*}-1.1" '{$to, usage: ([{status: 200, count: 7}, {status: 429, fault: 900804, count: 2, quota: {limit: 7, remaining: 0, resets: 1}}] |
-		map(. + {keyId: $key}) + [{status: 200, count: 5, application: "warehouse"}] |
+		map(. + {keyId: $key}) + [{status: 200, count: 5, application: "warehouse"}] +
+		[{status: 200, count: 3, consumer: {security: "partners", name: "acme", plan: "pro"}}] |
 		map(. + {api: "Store", version: "v1", method: "GET", path: "/products"}))}')"
 done
 usage=/api/portal/v1/applications/$application/usage

@@ -159,4 +159,5 @@ void user_put_samples(struct sim *s)
 	user_put_all(s, test_file(s->arena, "tests/released/routes.yaml", NULL));
 	user_put_all(s, test_file(s->arena, "tests/released/proxy.yaml", NULL));
 	user_put_all(s, test_file(s->arena, "tests/released/nested.yaml", NULL));
+	user_put_all(s, test_file(s->arena, "tests/released/hosts.yaml", NULL));
 }

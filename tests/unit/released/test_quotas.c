@@ -8,6 +8,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/replica/datagram.h"
+#include "gateway/shared/memory.h"
 #include "gateway/usage/quota/ledger.h"
 #include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
@@ -37,17 +38,24 @@ static void no_lock(void *arg UNUSED)
 {
 }
 
-static void counters_init(struct replay *r)
+static const unsigned char *secret_derive(const struct replay *r, const char *log)
 {
 	const char *key = json_get_str(json_get(r->file, "login"), "key");
-	struct datagram_keys *keys =
-		datagram_keys_new(key, strlen(key), json_get_str(r->file, "replicas"));
-	void *memory = arena_alloc(r->arena, window_table_bytes(COUNTERS));
-	unsigned char secret[WINDOW_SECRET_BYTES];
+	struct datagram_keys *keys = datagram_keys_new(key, strlen(key), log);
+	unsigned char *secret = arena_alloc(r->arena, WINDOW_SECRET_BYTES);
 
 	datagram_window_secret(keys, secret);
 	datagram_keys_free(keys);
+	return secret;
+}
+
+static void counters_init(struct replay *r)
+{
+	void *memory = arena_alloc(r->arena, window_table_bytes(COUNTERS));
+	const unsigned char *secret = secret_derive(r, json_get_str(r->file, "replicas"));
+
 	r->counters = (struct core_counters){ .table = window_table_init(memory, COUNTERS, secret),
+		.plans_secret = secret_derive(r, QUOTA_PLANS_LOG),
 		.lock = no_lock,
 		.unlock = no_lock };
 }
@@ -69,11 +77,14 @@ static void gateway_start(struct replay *r)
 	core_set_credentials(r->core, credentials);
 }
 
-static void batches_read(struct replay *r)
+static void log_read(struct replay *r, const char *member, uint32_t log_id)
 {
-	struct ledger *ledger = ledger_new(&r->counters);
+	struct core_counters counters = r->counters;
 
-	json_foreach (text, json_get(r->file, "batches")) {
+	counters.log_id = log_id;
+	struct ledger *ledger = ledger_new(&counters);
+
+	json_foreach (text, json_get(r->file, member)) {
 		size_t n;
 		const void *bytes =
 			base64_decode(r->arena, json_str(text), strlen(json_str(text)), &n);
@@ -82,6 +93,12 @@ static void batches_read(struct replay *r)
 	}
 	ledger_merge(ledger, json_get_int(json_at(json_get(r->file, "callers"), 0), "now", 0));
 	ledger_free(ledger);
+}
+
+static void batches_read(struct replay *r)
+{
+	log_read(r, "batches", 0);
+	log_read(r, "planBatches", WINDOW_PLANS_LOG_ID);
 }
 
 static bool header_of(void *arg, const char *name, struct span *ret, size_t *ret_n)
