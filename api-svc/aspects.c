@@ -168,7 +168,6 @@ static const struct aspect aspects[] = {
 	{ OF_SHARED_GATEWAY, .need = packs_need },
 	{ OF_SHARED_GATEWAY, .need = members_need },
 	{ OF_SHARED_GATEWAY, .need = used_securities_need },
-	{ OF_SHARED_GATEWAY, .need = packs_need_current_sources }, /* after all sources of the packs */
 	{ OF_ALL, .need = orphans_need }, /* last, so that an input is not taken for a child */
 };
 /* clang-format on */

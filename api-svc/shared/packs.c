@@ -54,34 +54,6 @@ void packs_need(const struct inputs *in, struct needs *n)
 	reports_need(in, n);
 }
 
-static bool pack_is_unrecorded(const struct inputs *in, const struct pack *pack)
-{
-	struct child recorded;
-
-	return pack->live && (!world_child(in->world, KIND_SECRET, pack->name, &recorded) ||
-				     !str_eq(recorded.version, meta_version(pack->live)));
-}
-
-static bool status_is_outdated(const struct inputs *in)
-{
-	for (enum pack_kind kind = PACK_RELEASE; kind <= PACK_ACCESS; kind++) {
-		const struct packs packs = packs_read(in, kind);
-
-		for (size_t i = 0; i < packs.n; i++)
-			if (pack_is_unrecorded(in, &packs.at[i]))
-				return true;
-	}
-	return false;
-}
-
-void packs_need_current_sources(const struct inputs *in, struct needs *n)
-{
-	if (!status_is_outdated(in))
-		return;
-	vec_foreach (struct need *, need, &n->refs)
-		need->is_fresh = true;
-}
-
 size_t packs_first_choice(const struct packs *packs, const char *name)
 {
 	unsigned char hash[SHA256_BYTES];

@@ -38,10 +38,6 @@ struct packs {
 struct packs packs_read(const struct inputs *in, enum pack_kind kind);
 void packs_need(const struct inputs *in, struct needs *n);
 
-/* Bypasses the cache for everything in `n` if a pack is newer than the gateway's status. The cache
- * trusts the versions in that status, so its copies could undo what another replica has packed. */
-void packs_need_current_sources(const struct inputs *in, struct needs *n);
-
 /* Returns the index at which a search for room begins. It is a hash of the name, so that replicas
  * of api-svc agree. */
 size_t packs_first_choice(const struct packs *packs, const char *name);

@@ -2,8 +2,11 @@
  *
  * A child is written only when it has to be: what we would send is hashed, and the hash of the last
  * time stands in status.children. The watcher tells when a child no longer is as we left it
- * (msg.moved). A child that is written again is read first and its resourceVersion is the
- * precondition, so that a replica that slept through a newer change cannot overwrite it.
+ * (msg.moved).
+ *
+ * A replica that has paused must not undo what another one wrote from newer inputs. So a child is
+ * read before it is overwritten, and its resourceVersion is the precondition. If the status does
+ * not record the child as it was read, the inputs are read again, and must be unchanged.
  */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -163,6 +166,27 @@ static bool look(struct runtime *rt, struct plan *p, struct item *items, size_t 
 	return true;
 }
 
+/* A record without a hash is of a child that was only found, and so says nothing about its inputs.
+ */
+static bool overwrites_unrecorded(const struct plan *p, const struct item *it)
+{
+	if (!it->write || (it->plan->flags & PLAN_FOREIGN))
+		return false;
+	if (!it->recorded)
+		return it->live != NULL;
+	return str_empty(it->record.applied) ||
+	       !str_eq(it->record.version, child_version(p->arena, it->ref.kind, it->live));
+}
+
+static bool inputs_confirm(
+	struct runtime *rt, struct plan *p, const struct item *items, size_t n, struct err *err)
+{
+	for (size_t i = 0; i < n; i++)
+		if (overwrites_unrecorded(p, &items[i]))
+			return runtime_confirm_inputs(rt, p->world, err);
+	return true;
+}
+
 /* Ours to take over: controlled by the root, or an unowned object that carries our label. */
 static bool is_ours(const struct plan *p, const struct item *it)
 {
@@ -266,11 +290,13 @@ static bool apply_one(struct runtime *rt, struct plan *p, struct item *it, struc
 	       rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err);
 }
 
+/* Reads a child that exists although the status does not record it. */
 static bool item_read(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
 {
 	struct object o = { .ref = it->ref };
 
-	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err))
+	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err) ||
+		!runtime_confirm_inputs(rt, p->world, err))
 		return false;
 	it->live = o.json;
 	return true;
@@ -561,8 +587,10 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 		item_compare(p, &items[i]);
 		rt->counts.unchanged += !items[i].write;
 	}
-	if (!look(rt, p, items, n, err) || !write_first(rt, p, items, err) ||
-		!write_all(rt, p, items, n, err) || !write_each(rt, p, items, PLAN_CREATE, err) ||
+	if (!look(rt, p, items, n, err) || !inputs_confirm(rt, p, items, n, err))
+		return false;
+	if (!write_first(rt, p, items, err) || !write_all(rt, p, items, n, err) ||
+		!write_each(rt, p, items, PLAN_CREATE, err) ||
 		!write_each(rt, p, items, PLAN_LATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL, err)) {

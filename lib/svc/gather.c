@@ -401,3 +401,39 @@ bool runtime_gather(struct runtime *rt, const struct msg *msg, struct world *w, 
 	return err_set(err, ERR_BUG, "%s still asks for more after %d rounds", rt->service->name,
 		MAX_ROUNDS);
 }
+
+static bool changed_meanwhile(const struct world *w, struct ref ref, struct err *err)
+{
+	return err_set(err, ERR_CONFLICT, "%s has changed meanwhile", ref_text(w->arena, ref));
+}
+
+bool runtime_confirm_inputs(struct runtime *rt, const struct world *w, struct err *err)
+{
+	struct world now = *w;
+	struct object root = { .ref = w->root_ref };
+	struct needs n = { .arena = w->arena };
+	bool grew = false;
+
+	now.arena = arena_new();
+	now.objects = (struct vec){ 0 };
+	arena_defer(w->arena, scratch_free, now.arena); /* the fiber may be dropped during a call */
+	vec_foreach (const struct need *, need, &w->needed) {
+		if (need->role != REF_INPUT)
+			continue;
+		struct need *fresh = arena_alloc(now.arena, sizeof(*fresh));
+
+		*fresh = *need;
+		fresh->is_fresh = true;
+		vec_add(now.arena, &n.refs, fresh);
+	}
+	if (!get(rt, &now, &root, 1, err) || !read_objects(rt, &now, &n, &grew, err))
+		return false;
+	if (!str_eq(meta_version(root.json), meta_version(w->root)))
+		return changed_meanwhile(w, root.ref, err);
+	vec_foreach (const struct object *, o, &now.objects)
+		if (!str_eq(meta_version(o->json),
+			    meta_version(world_get(w, o->ref.kind, o->ref.ns, o->ref.name))))
+			return changed_meanwhile(w, o->ref, err);
+	arena_reset(now.arena);
+	return true;
+}

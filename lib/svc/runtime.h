@@ -78,6 +78,10 @@ struct outcome runtime_reconcile(
 MUST_CHECK bool runtime_gather(
 	struct runtime *rt, const struct msg *msg, struct world *w, struct err *err);
 
+/* Reads the root and the inputs again, without the cache. Fails with ERR_CONFLICT if one differs
+ * from the world's. */
+MUST_CHECK bool runtime_confirm_inputs(struct runtime *rt, const struct world *w, struct err *err);
+
 struct applied {
 	struct json *children; /* on success: the new status.children */
 	bool name_is_taken;    /* on failure: a child's name belongs to another owner. Other errors

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/sim/check.h"
+#include "tests/sim/inputs.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/sim.h"
 
@@ -91,6 +92,7 @@ static bool apply_one(struct process *p, struct arena *a, struct kube_apply *x, 
 	enum failure f = failure(p, true, err);
 	struct err real = { .code = ERR_NONE };
 	struct vec taken = { .n = 0 };
+	const int64_t version = s->store.version;
 
 	x->live = NULL;
 	if (f == FAILS_BEFORE)
@@ -105,6 +107,8 @@ static bool apply_one(struct process *p, struct arena *a, struct kube_apply *x, 
 		return false;
 	}
 	check_taken(s, p->service->name, ref_of(x->body), &taken);
+	if (!x->status && s->store.version != version)
+		inputs_check_write(s, a, x->live);
 	sim_trace(s, p->name, "applies %s%s, version %s%s", ref_text(a, ref_of(x->body)),
 		x->status ? " status" : "", meta_version(x->live),
 		f == FAILS_AFTER ? ", unheard" : "");

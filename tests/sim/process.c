@@ -23,6 +23,7 @@
 #include "security-svc/security.h"
 #include "tests/sim/feeds.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/inputs.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/releases.h"
 #include "tests/sim/sim.h"
@@ -330,6 +331,12 @@ static const struct service services[] = {
 	[ROLE_ENDPOINT] = { .needs = endpoint_needs, .reconcile = endpoint_reconcile },
 };
 
+static bool reconcile(const struct world *w, struct plan *plan, struct err *err)
+{
+	inputs_note_plan(current->sim, plan);
+	return services[current->role].reconcile(w, plan, err);
+}
+
 /* As lib/svc/loop.c does it. */
 static void run_service(void *arg)
 {
@@ -430,6 +437,7 @@ struct process *process_new(struct sim *s, enum role role, const char *name)
 	p->due_us = s->now_us;
 	p->own = services[role];
 	p->own.name = watches ? "watcher" : names[role];
+	p->own.reconcile = reconcile;
 	p->service = &p->own;
 	p->fiber = fiber_new();
 	p->run = watches ? run_watcher : run_service;

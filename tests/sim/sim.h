@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/map.h"
 #include "tests/sim/chance.h"
 #include "tests/sim/jetstream.h"
 #include "tests/support/store.h"
@@ -82,6 +83,8 @@ struct sim {
 	struct vec images;    /* char *: in the registry */
 	struct vec tasks;     /* struct task *, a heap by due_us, order */
 	struct vec deletions; /* struct task *: those that the user has carried out */
+	struct map plans;     /* of the reconciles, by their arenas (inputs.c) */
+	struct map inputs;    /* of the last write of each child, by its uid */
 	uint64_t order;
 	struct process *processes[MAX_PROCESSES];
 	size_t n_processes;

@@ -3,6 +3,7 @@
 #include "api-svc/shared/packs.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "tests/support/sharing.h"
@@ -251,6 +252,14 @@ static void a_restore_interrupts_no_member(void **state UNUSED)
 	assert_non_null(meta_controller(served_get(s, KIND_DEPLOYMENT, "team")));
 }
 
+/* Returns whether the reconcile has succeeded. */
+static bool gateway_try_reconcile(struct served *s)
+{
+	const struct msg wake = { .ref = { KIND_SHARED_GATEWAY, "shop", "team" }, .cause = "test" };
+
+	return !runtime_reconcile(&s->rt, s->arena, &wake, 1).again;
+}
+
 /* Restores the namespace, and leaves an earlier copy of one of the gateway's inputs in the cache.
  */
 static void assert_member_outlasts_cached(enum kind kind, const char *name)
@@ -273,7 +282,7 @@ static void assert_member_outlasts_cached(enum kind kind, const char *name)
 		store_restore(
 			&s->memory.store, (struct ref){ KIND_SHARED_GATEWAY, "shop", "team" });
 		object_cache_put(s->rt.cache, a, &earlier, 0, s->memory.now_ms);
-		sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+		assert_true(gateway_try_reconcile(s) || gateway_try_reconcile(s));
 		sharing_assert_file(s, "team", "store_keys.json", "first");
 	}
 	object_cache_free(s->rt.cache);
@@ -313,7 +322,9 @@ static void inputs_cached_for_an_outdated_status_undo_no_edit(void **state UNUSE
 			(struct ref){ KIND_SECRET, "shop", arena_printf(a, "team.access-%d", i) });
 	}
 	s->rt.cache = cache;
-	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	assert_false(gateway_try_reconcile(s));
+	sharing_assert_file(s, "team", "store_keys.json", "second");
+	assert_true(gateway_try_reconcile(s));
 	object_cache_free(cache);
 	sharing_assert_file(s, "team", "store_revision", revision);
 	sharing_assert_file(s, "team", "store_keys.json", "second");
