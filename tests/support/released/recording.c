@@ -20,6 +20,12 @@ enum {
 	SEED = 1, /* two builds at a time */
 };
 
+#ifdef __SANITIZE_ADDRESS__
+#define IS_SANITIZED true
+#else
+#define IS_SANITIZED false
+#endif
+
 struct recording recording;
 
 struct json *recording_message_json(struct arena *a, const void *data, size_t n)
@@ -219,22 +225,24 @@ const struct json *recording_load_cluster(struct sim *s, const char *name)
 	return file;
 }
 
+static int entry_is_recording(const struct dirent *entry)
+{
+	return entry->d_type == DT_DIR && entry->d_name[0] != '.';
+}
+
 int recording_test_each(const struct CMUnitTest *tests, size_t n_tests)
 {
 	struct dirent **entries = NULL;
-	const int n = scandir(RECORDINGS, &entries, NULL, alphasort);
+	const int n = scandir(RECORDINGS, &entries, entry_is_recording, versionsort);
 	int failed = 0;
-	int versions = 0;
 
 	for (int i = 0; i < n; i++) {
 		recording.version = entries[i]->d_name;
-		if (entries[i]->d_type == DT_DIR && recording.version[0] != '.') {
+		if (!IS_SANITIZED || i == 0 || i == n - 1)
 			failed += _cmocka_run_group_tests(
 				recording.version, tests, n_tests, NULL, NULL);
-			versions++;
-		}
 		free(entries[i]);
 	}
 	free(entries);
-	return failed > 0 || versions == 0;
+	return failed > 0 || n <= 0;
 }

@@ -22,7 +22,9 @@ struct CMUnitTest;
 
 #define SIMULATED(test) cmocka_unit_test_setup_teardown(test, recording_setup, recording_teardown)
 
-/* Runs the tests once for each release. Returns 0 if there is one, and all tests have passed. */
+/* Runs the tests once for each release, or with sanitizers only for the oldest and the newest,
+ * because these make the simulation several times slower. Returns 0 if all tests of one or more
+ * have passed. */
 int recording_test_each(const struct CMUnitTest *tests, size_t n_tests);
 
 int recording_setup(void **state);
