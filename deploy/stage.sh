@@ -8,13 +8,14 @@
 #
 # A command that prints lines "progress: DONE TOTAL UNIT SINCE" (SINCE in seconds of the epoch) has its remaining time estimated.
 # Set STAGE_LOGS (a folder) first. STAGES (how many there will be) shows "[3/9]" before each name; every STAGE_INTERVAL seconds
-# (default 30) a stage that is waited for shows how far it is.
+# (default 30) a stage that is waited for shows how far it is. The file "times" in STAGE_LOGS keeps the duration of each stage.
 if ((BASH_VERSINFO[0] < 5)); then
 	echo "This command needs bash 5, but found $BASH_VERSION. On macOS, follow docs/quickstart.md instead." >&2
 	exit 1
 fi
 STAGE_LOGS=${STAGE_LOGS:?set before sourcing}
 mkdir -p "$STAGE_LOGS"
+rm -f "$STAGE_LOGS/times"
 # shellcheck disable=SC2034 # read by the scripts that source this file
 stages_started=$SECONDS stages_done=0
 declare -A stage_command stage_pid stage_since stage_status
@@ -135,7 +136,7 @@ stage_end() { # NAME STATUS SECONDS
 	local name=$1 status=$2 took=$3 count=
 	[[ -z ${STAGES:-} ]] || count="[$stages_done/$STAGES] "
 	if [[ $status == 0 ]]; then
-		printf '  %-50s %5s\n' "$count$name" "$(minutes "$took")"
+		printf '  %-50s %5s\n' "$count$name" "$(minutes "$took")" | tee -a "$STAGE_LOGS/times"
 		return 0
 	fi
 	printf '  %-50s failed after %s (exit status %s)\n' "$count$name" "$(minutes "$took")" "$status" >&2
