@@ -6,6 +6,7 @@
 #   CC=clang-22   another compiler (its own variant folder)
 #   WERROR=       do not stop at warnings
 #   V=1           show commands
+#   -j1           one job at a time, instead of one for each core
 SHELL   := /bin/bash
 comma   := ,
 space   := $(subst ,, )
@@ -14,6 +15,11 @@ VARIANT := $(if $(SAN),san-$(subst $(comma),-,$(SAN)),$(or $(MODE),release))$(if
 B       := $(BUILD)/$(VARIANT)
 Q       := $(if $(V),,@)
 export PATH := $(shell . deploy/local/env.sh; echo "$$PATH")
+# The scripts behind these targets run make themselves, with their own numbers of jobs. Nothing may be built beside clean.
+SERIAL_GOALS := test e2e try demo up bench bench-prepare dist dist-images release push clean
+ifeq ($(MAKELEVEL)$(filter $(SERIAL_GOALS),$(MAKECMDGOALS)),0)
+MAKEFLAGS += -j$(shell nproc)
+endif
 define newline
 
 
@@ -167,6 +173,11 @@ $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): tests/runner.c
 $(call obj,$(UNIT) $(INTEGRATION)): TEST_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 $B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c)))
+# With sanitizers, the keys that this file keeps would hide leaks.
+ifeq ($(SAN),)
+$B/tests/unit-tests: $B/obj/tests/sim/keys.o
+$B/tests/unit-tests: LINK_TEST += -Wl,--wrap=PEM_read_bio_PUBKEY
+endif
 $B/tests/integration-tests: $(call obj,$(INTEGRATION) $(GOLDEN))
 $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_obj) $(gateway_test_obj) $(service_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
@@ -189,8 +200,17 @@ $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
 $B/tests/unit/compiler/setting/test_table.c.log: $(wildcard docs/reference/*.md)
 $B/tests/unit/api-svc/workload/test_balancer.c.log: docs/reference/api.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
-$(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
-	@hack/check.sh $@ $(EMULATOR) $< $* $T
+$(GOLDEN_LOGS): $B/tests/unit-tests
+ifeq ($(filter check unit,$(MAKECMDGOALS)),check)
+# make check repeats a test only after a change in its own file, in the fixtures, or below the folder that it mirrors.
+tested_obj := $(service_obj) $(lib_obj) $(pure_obj) $(gateway_test_obj)
+mirrored = $(filter $(patsubst tests/unit/%,$B/obj/%,$(dir $1))%,$(tested_obj))
+$(foreach t,$(UNIT),$(eval $B/$t$(some).log: $(call obj,$t) $(support_obj) $(call mirrored,$t)))
+else
+$(UNIT_LOGS): $B/tests/unit-tests
+endif
+$(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: | $B/tests/unit-tests
+	@hack/check.sh $@ $(EMULATOR) $B/tests/unit-tests $* $T
 
 .PHONY: unit-program unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
 unit-program: $B/tests/unit-tests
@@ -218,7 +238,7 @@ endif
 
 # ---- what people call ----
 .PHONY: check lint sanitize test try try-stop demo up down
-check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few minutes: unit and golden tests, rules, linters; only for what changed
+check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few minutes: the unit tests of the changed folders, golden tests, rules and linters
 	$(Q)$(no_history) $(count)
 lint: $(RULE_LOGS) ## rules and linters alone
 	$(Q)$(no_history) $(count)
@@ -279,6 +299,9 @@ help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 18
 clean: ## remove what make built (not the cluster: make down)
 	$(Q)rm -rf $B
+# Without these two, make searches its built-in rules for a way to create each list of dependencies.
+.SUFFIXES:
+%.d: ;
 .DELETE_ON_ERROR:
 .SECONDARY:
 -include $(shell find $B -name '*.d' 2>/dev/null)

@@ -77,7 +77,7 @@ $B/site.log: | build/tools/mkdocs
 # make test has already run these tests, so the sanitizers can find something new only in other code or data.
 .PHONY: $B/sanitize.log
 $B/sanitize.log:
-	@$(call linter,$(SOURCES) $(call files,Makefile '*.mk' proto tests/data tests/golden tests/released)) env -u MAKEFLAGS make -j$$(nproc) sanitize
+	@$(call linter,$(SOURCES) $(call files,Makefile '*.mk' proto tests/data tests/golden tests/released)) env -u MAKEFLAGS -u MAKELEVEL make sanitize
 
 $B/layers.log: hack/layers.awk $(SOURCES)
 	@hack/check.sh $@ awk -f hack/listed.awk -f $< -v list=$(call listed,$(SOURCES))

@@ -53,7 +53,6 @@ jobs:
           read -ra arguments <<<"$TARGET"
           if [[ $TARGET == lint* || $TARGET == sanitize ]]; then
             docker exec debian deploy/local/apt.sh
-            arguments+=(-j "$(nproc)")
           fi
           docker exec --env CI debian make "${arguments[@]}"
       - name: Prune the cache, which belongs to root
