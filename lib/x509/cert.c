@@ -15,6 +15,9 @@
 enum {
 	MAX_BYTES = 1024 * 1024,
 	MAX_HOST = 253,
+	/* Browsers and Go match host names in this way (RFC 9525). */
+	HOST_CHECK_FLAGS =
+		X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,
 };
 
 static void bio_auto(BIO **b)
@@ -262,7 +265,7 @@ const char *cert_host_find(struct arena *a, const char *pem, const char *address
 	const char *host = NULL;
 
 	if (x && X509_check_ip_asc(x, address, 0) != 1 &&
-		X509_check_host(x, address, 0, 0, NULL) != 1)
+		X509_check_host(x, address, 0, HOST_CHECK_FLAGS, NULL) != 1)
 		host = external_host_find(a, x);
 	ERR_clear_error();
 	return host;
@@ -272,7 +275,7 @@ bool cert_is_for_host(const char *pem, const char *host)
 {
 	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(pem, -1);
 	AUTO(x509_auto) X509 *x = in ? PEM_read_bio_X509(in, NULL, NULL, NULL) : NULL;
-	const bool matches = x && X509_check_host(x, host, 0, 0, NULL) == 1;
+	const bool matches = x && X509_check_host(x, host, 0, HOST_CHECK_FLAGS, NULL) == 1;
 
 	ERR_clear_error();
 	return matches;

@@ -37,8 +37,8 @@ bool der_has_public_key(const void *bytes, size_t n);
  */
 const char *cert_host_find(struct arena *a, const char *pem, const char *addresses);
 
-/* Returns whether a server's PEM certificate is valid for a host name. A wildcard host needs a
- * certificate for the same wildcard. */
+/* Returns whether a server's PEM certificate is valid for a host name. The common name and partial
+ * wildcards do not count. A wildcard host needs a certificate for the same wildcard. */
 bool cert_is_for_host(const char *pem, const char *host);
 
 #endif

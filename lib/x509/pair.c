@@ -26,8 +26,21 @@ void pair_free(struct pair *p)
 	*p = (struct pair){ 0 };
 }
 
-/* Reads the key of a pair whose certificate has been read, and compares the two. */
-static bool key_read(const char *key, struct pair *p, struct err *err)
+static bool any_certificate_has_key(const char *certificates, const EVP_PKEY *key)
+{
+	BIO *in = BIO_new_mem_buf(certificates, -1);
+	bool has_key = false;
+
+	for (X509 *x; !has_key && (x = PEM_read_bio_X509(in, NULL, no_password, NULL));) {
+		has_key = X509_check_private_key(x, key) == 1;
+		X509_free(x);
+	}
+	BIO_free(in);
+	return has_key;
+}
+
+/* Reads the key of a pair whose first certificate has been read, and compares the two. */
+static bool key_read(const char *certificates, const char *key, struct pair *p, struct err *err)
 {
 	BIO *in = BIO_new_mem_buf(key, -1);
 	bool ok = true;
@@ -38,7 +51,11 @@ static bool key_read(const char *key, struct pair *p, struct err *err)
 	else if (!p->key)
 		ok = err_set(err, ERR_INVALID, "tls.key is not an unencrypted PEM private key");
 	else if (X509_check_private_key(p->certificate, p->key) != 1)
-		ok = err_set(err, ERR_INVALID, "tls.key does not match the certificate in tls.crt");
+		ok = any_certificate_has_key(certificates, p->key)
+			     ? err_set(err, ERR_INVALID,
+				       "tls.crt is in the wrong order; put the certificate of tls.key first, and its issuers after it")
+			     : err_set(err, ERR_INVALID,
+				       "tls.key does not match the certificate in tls.crt");
 	ERR_clear_error();
 	BIO_free(in);
 	return ok;
@@ -48,7 +65,7 @@ bool pair_is_valid(const char *certificate, const char *key, struct err *err)
 {
 	BIO *in = BIO_new_mem_buf(certificate, -1);
 	struct pair p = { .certificate = PEM_read_bio_X509(in, NULL, no_password, NULL) };
-	const bool ok = key_read(key, &p, err);
+	const bool ok = key_read(certificate, key, &p, err);
 
 	pair_free(&p);
 	BIO_free(in);
@@ -106,7 +123,7 @@ bool pair_load(const char *certificates, const char *key, struct pair *ret, stru
 	*ret = (struct pair){ 0 };
 	if (chain_read(certificates, ret, err)) {
 		ret->certificate = sk_X509_shift(ret->chain);
-		if (key_read(key, ret, err))
+		if (key_read(certificates, key, ret, err))
 			return true;
 	}
 	pair_free(ret);

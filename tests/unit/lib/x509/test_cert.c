@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/x509/cert.h"
+#include "lib/x509/make.h"
 #include "tests/support/unit.h"
 
 /* The public certificate of the article, as DER in a file called .pem and as PEM. */
@@ -214,9 +215,33 @@ static void only_the_chain_may_follow_a_certificate(void **state UNUSED)
 	assert_true(has_others(a, key, key));
 }
 
+static void only_whole_labels_of_the_alternative_names_count(void **state UNUSED)
+{
+	static const struct {
+		const char *names;
+		bool is_for_host;
+	} cases[] = {
+		{ "DNS:partner.shop.example", true },
+		{ "DNS:*.shop.example", true },
+		{ "DNS:part*.shop.example", false },
+		{ "DNS:*ner.shop.example", false },
+		{ "IP:127.0.0.1", false },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	char *pem, *key;
+	struct err err;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		assert_true(cert_make(a, "partner.shop.example", cases[i].names, &pem, &key, &err));
+		assert_int_equal(
+			cert_is_for_host(pem, "partner.shop.example"), cases[i].is_for_host);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_whole_labels_of_the_alternative_names_count),
 		cmocka_unit_test(der_and_pem_of_one_certificate_are_the_same),
 		cmocka_unit_test(the_first_certificate_of_a_chain_counts),
 		cmocka_unit_test(bare_public_keys_have_no_dates),

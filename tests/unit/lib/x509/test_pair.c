@@ -19,6 +19,13 @@ static void certificate_needs_its_own_key(void **state UNUSED)
 	assert_true(pair_is_valid(certificates[0], keys[0], &err));
 	assert_false(pair_is_valid(certificates[0], keys[1], &err));
 	assert_non_null(strstr(err.msg, "does not match"));
+	const char *chain = arena_printf(a, "%s%s", certificates[0], certificates[1]);
+	struct pair pair;
+
+	assert_false(pair_is_valid(chain, keys[1], &err));
+	assert_non_null(strstr(err.msg, "wrong order; put the certificate of tls.key first"));
+	assert_false(pair_load(chain, keys[1], &pair, &err));
+	assert_non_null(strstr(err.msg, "wrong order"));
 	assert_false(pair_is_valid("x", keys[0], &err));
 	assert_non_null(strstr(err.msg, "tls.crt is not a PEM certificate"));
 	assert_false(pair_is_valid(certificates[0], certificates[0], &err));
