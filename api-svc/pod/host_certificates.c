@@ -83,7 +83,7 @@ static struct check names_check(const struct inputs *in, const struct host_certi
 		if (str_eq(host->tls_secret, c->secret) && !cert_is_for_host(pem, host->name))
 			return check_failed(in->arena, COND_CERTIFICATES_VALID,
 				REASON_INVALID_SECRET, PATIENCE_NONE,
-				"the certificate of Secret \"%s\" is not valid for %s, so clients refuse it; add that host to the certificate, or name another Secret",
+				"the certificate of Secret \"%s\" is not valid for %s, so clients refuse it; add that host to its subjectAltName (dnsNames in cert-manager), or name another Secret",
 				c->secret, host->name);
 	return CHECK_NONE;
 }
@@ -95,7 +95,7 @@ static struct check secret_check(const struct inputs *in, const struct host_cert
 	if (!c->object)
 		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_CERT_PENDING,
 			PATIENCE_LATE,
-			"Secret \"%s\" does not exist yet, so %s has the gateway's certificate; create the Secret, "
+			"Secret \"%s\" does not exist yet, so %s has no certificate of its own; create the Secret, "
 			"or see kubectl describe certificates,challenges -n %s",
 			c->secret, c->host, in->ns);
 	if (!certificates_secret_is_usable(in->arena, c->object, &err))

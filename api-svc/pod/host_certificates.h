@@ -1,5 +1,5 @@
 /* Mounts and checks the Secrets that a SharedGateway's hosts name. A host whose Secret is missing
- * or broken has the gateway's certificate, so no such problem holds back the gateway. */
+ * or broken has another certificate, so no such problem holds back the gateway. */
 #ifndef API_SVC_POD_HOST_CERTIFICATES_H
 #define API_SVC_POD_HOST_CERTIFICATES_H
 

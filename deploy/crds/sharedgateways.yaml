@@ -56,8 +56,8 @@ spec:
                       tlsSecretName:
                         type: string
                         description: >-
-                          A Secret of type kubernetes.io/tls with this host's certificate. While it is unset, missing or broken,
-                          the host has the gateway's certificate.
+                          A Secret of type kubernetes.io/tls with this host's certificate. Without a usable one,
+                          the host has the certificate of the wildcard above it, or else the gateway's.
                       redirectTo:
                         type: string
                         description: >-

@@ -24,7 +24,7 @@ struct pem_file {
 
 struct tls_secret {
 	struct pem_file certificate, key;
-	struct pair pair; /* all NULL while the files are unusable */
+	struct pair pair; /* the last usable one, or all NULL */
 	unsigned char session_context[SHA256_BYTES];
 };
 
@@ -32,9 +32,6 @@ struct certificates {
 	struct vec secrets; /* struct tls_secret * */
 	struct map by_host; /* the same, by host_key */
 };
-
-/* The Secret of the hosts that name none. */
-static struct tls_secret no_secret;
 
 static struct certificates *certificates_of(const struct apim *root)
 {
@@ -65,8 +62,9 @@ bool certificates_configure(ngx_conf_t *cf, struct apim *root)
 		return false;
 	}
 	vec_foreach (const struct host *, h, &root->hosts) {
-		struct tls_secret *s =
-			h->tls_secret ? map_get(&by_name, span_of(h->tls_secret)) : &no_secret;
+		if (!h->tls_secret)
+			continue;
+		struct tls_secret *s = map_get(&by_name, span_of(h->tls_secret));
 
 		if (!s) {
 			s = secret_new(a, folder, h->tls_secret);
@@ -120,6 +118,7 @@ static void secret_load(const struct apim *root, struct tls_secret *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *certificate, *key;
+	struct pair loaded;
 	struct err err;
 
 	do { /* both files must be of the same update */
@@ -132,15 +131,22 @@ static void secret_load(const struct apim *root, struct tls_secret *s)
 		return;
 	}
 	const bool has_new_key = pem_update_hash(a, &s->key, key);
+	const bool is_gone = s->certificate.version.inode == 0 && s->key.version.inode == 0;
 
+	if (is_gone)
+		pair_free(&s->pair);
 	if (!pem_update_hash(a, &s->certificate, certificate) && !has_new_key)
 		return;
 	root->member->has_changes = true;
-	pair_free(&s->pair);
-	if (!pair_load(certificate, key, &s->pair, &err))
-		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"%s is not used, so its hosts have the gateway's certificate: %s",
-			s->certificate.path, *certificate ? err.msg : "the file is missing");
+	if (pair_load(certificate, key, &loaded, &err)) {
+		pair_free(&s->pair);
+		s->pair = loaded;
+		return;
+	}
+	ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0, "%s is not used, so its hosts %s: %s",
+		s->certificate.path,
+		s->pair.key ? "keep their last certificate" : "have no certificate of their own",
+		*certificate ? err.msg : "the file is missing");
 }
 
 void certificates_poll(const struct apim *root)
@@ -173,7 +179,7 @@ static const struct tls_secret *hello_find_secret(const struct certificates *all
 	const struct span name = host_fold(sent, buffer);
 	const struct tls_secret *s = map_get(&all->by_host, name);
 
-	return s ? s : map_get(&all->by_host, host_wildcard_key(name));
+	return s && s->pair.key ? s : map_get(&all->by_host, host_wildcard_key(name));
 }
 
 bool certificates_select(const struct apim *root, SSL *ssl)

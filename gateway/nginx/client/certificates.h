@@ -1,8 +1,9 @@
 /* The certificates of a shared gateway's hosts, among which SNI chooses. Each worker follows their
  * files, so a renewal needs no reload.
  *
- * A host has the gateway's certificate while its own is unset, missing or unusable. SNI never
- * selects a member. */
+ * A certificate is replaced only by a usable one, and dropped only when both files are gone. A host
+ * without a certificate has that of the wildcard above it, or else the gateway's. SNI never selects
+ * a member. */
 #ifndef GATEWAY_NGINX_CLIENT_CERTIFICATES_H
 #define GATEWAY_NGINX_CLIENT_CERTIFICATES_H
 

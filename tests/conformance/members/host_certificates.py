@@ -86,7 +86,7 @@ def await_report(pod):
     expected = {
         f"{folder}/{name}": hashlib.sha256(text.encode()).hexdigest()[:16]
         for name, text in pod.certificates.files.items()
-        if name.endswith(".crt")
+        if name.endswith(".crt") and text
     }
 
     def is_reported():
@@ -106,10 +106,13 @@ def sni_chooses_the_certificate_but_no_member(world, _, gateway_has_rsa):
         (world.folder / "own").mkdir()
         for kind in ("crt", "key"):
             (world.folder / f"own/tls.{kind}").write_bytes((world.folder / f"server.{kind}").read_bytes())
-    entries = "www.test=www", "acme.test=www>www.test", "api.test=api", "*.apps.test=apps", "plain.apps.test"
+    entries = "www.test=www", "acme.test=www>www.test", "api.test=api", "*.apps.test=apps", "plain.test"
+    entries += "plain.apps.test", "late.apps.test=late", "broken.apps.test=broken"
+    files |= secret("broken", "broken") | {"broken/tls.key": "no key"}
     pod = start(world, files, *entries, **own)
     verified = {"www.test": "www", "WWW.Test": "www", "acme.test": "www", "api.test": "api", "a.apps.test": "apps"}
-    others = dict.fromkeys([None, "other.test", "a.b.apps.test", "plain.apps.test", "x@y.apps.test"], GATEWAYS)
+    verified |= {f"{label}.apps.test": "apps" for label in ("plain", "late", "broken")}
+    others = dict.fromkeys([None, "other.test", "a.b.apps.test", "plain.test", "x@y.apps.test"], GATEWAYS)
     for version in VERSIONS:
         for names, verifies in ((verified, True), (others | {"www.test.": "www"}, False)):
             for host, member in (("www.test", "site"), ("api.test", "orders")):
@@ -119,7 +122,7 @@ def sni_chooses_the_certificate_but_no_member(world, _, gateway_has_rsa):
 
 
 @pytest.mark.story
-def a_host_has_the_gateways_certificate_while_its_own_is_missing_or_broken(world, _):
+def a_host_keeps_its_last_usable_certificate_until_its_secret_is_gone(world, _):
     pod = start(world, secret("api", "api"), "www.test=www", "api.test=api")
     workers, good = pod.gateway.workers(), secret("www", "good")
     chain = good["www/tls.crt"]
@@ -136,13 +139,18 @@ def a_host_has_the_gateways_certificate_while_its_own_is_missing_or_broken(world
         {"www/tls.crt": "no certificate"},
         {"www/tls.crt": chain[:-100] + chain[-40:]},
         secret("www", "weak", key=rsa.generate_private_key(65537, 1024)),
-        dict.fromkeys(good),
+        dict.fromkeys(good, ""),
     ):
-        for files, name in ((good, "good"), (broken, GATEWAYS)):
+        for files, name in ((good, "good"), (broken, "good"), (dict.fromkeys(good), GATEWAYS)):
             pod.certificates.update(files)
+            # The report shows no keys, so a renewal of the other Secret proves that the files have been read.
+            pod.certificates.update(secret("api", "api"))
             expect(name)
+    pod.certificates.update(good | {"www/tls.key": "no key"})
+    expect(GATEWAYS)
     assert pod.gateway.workers() == workers
-    assert "www/tls.crt is not used, so its hosts have the gateway's certificate" in pod.gateway.err_path.read_text()
+    for effect in "keep their last certificate", "have no certificate of their own":
+        assert f"www/tls.crt is not used, so its hosts {effect}" in pod.gateway.err_path.read_text()
     return pod.gateway
 
 
