@@ -393,21 +393,32 @@ static const char *forbidden_path(const struct inputs *in, const struct route *r
 struct check claims_allowed_check(const struct inputs *in, const struct route *r)
 {
 	const struct vec hosts = routes_by_host(in->arena, r);
+	const char *refused = NULL;
+	bool has_paths = false;
+	size_t n = 0;
 
 	vec_foreach (const struct route *, host_route, &hosts) {
 		const char *path = forbidden_path(in, host_route);
 
-		if (path && str_eq(host_route->host, HTTPROUTE_ANY_HOST))
+		if (!path)
+			continue;
+		if (str_eq(host_route->host, HTTPROUTE_ANY_HOST))
 			return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED,
 				PATIENCE_NONE,
 				"allowedHosts refuses an HTTPRoute without a host; set spec.httpRoute.hostnames, or ask "
 				"the operator's administrator to set host in ConfigMap gateway-configs");
-		if (path)
-			return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED,
-				PATIENCE_NONE,
-				"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
-				"allowedHosts in ConfigMap controller-config, or choose another host or base path",
-				in->ns, host_route->host, path);
+		if (conf_host_find_path_entry(&in->conf, in->ns, host_route->host))
+			has_paths = true;
+		else
+			path = "";
+		refused = arena_printf(in->arena, "%s%s%s%s", n > 0 ? refused : "",
+			n > 0 ? ", " : "", host_route->host, path);
+		n++;
 	}
-	return CHECK_NONE;
+	if (n == 0)
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED, PATIENCE_NONE,
+		"namespace \"%s\" may not serve %s; ask the operator's administrator to add %s to "
+		"allowedHosts in ConfigMap controller-config, or choose another host%s",
+		in->ns, refused, n > 1 ? "them" : "it", has_paths ? " or base path" : "");
 }

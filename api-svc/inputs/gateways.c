@@ -151,11 +151,15 @@ struct member_admission gateways_admission(
 	return (struct member_admission){ 0 };
 }
 
-const char *gateways_host_refusal(const struct inputs *in, const char *name)
+bool gateways_host_is_allowed(const struct inputs *in, const char *name)
 {
-	if (!in->conf.allowed_hosts || conf_host_is_allowed(&in->conf, in->ns, name, "", false))
-		return NULL;
-	return conf_host_refusal(in->arena, in->ns, name);
+	return !in->conf.allowed_hosts || conf_host_is_allowed(&in->conf, in->ns, name, "", false);
+}
+
+const char *gateways_hosts_refusal(const struct inputs *in, const struct vec *names)
+{
+	return in->conf.allowed_hosts ? conf_hosts_refusal(in->arena, &in->conf, in->ns, names)
+				      : NULL;
 }
 
 struct vec gateways_allowed_hosts(const struct inputs *in)
@@ -163,7 +167,7 @@ struct vec gateways_allowed_hosts(const struct inputs *in)
 	struct vec allowed = { 0 };
 
 	vec_foreach (struct host *, host, &in->api.listed_hosts)
-		if (!gateways_host_refusal(in, host->name))
+		if (gateways_host_is_allowed(in, host->name))
 			vec_add(in->arena, &allowed, host);
 	return allowed;
 }

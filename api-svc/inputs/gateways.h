@@ -63,9 +63,12 @@ struct member_admission {
 struct member_admission gateways_admission(
 	const struct json *gateway, const char *member, const char *revision);
 
-/* Returns why allowedHosts refuses a name in spec.hosts, or NULL. Without that key, a gateway may
- * list any host, because only DNS leads callers to its load balancer. */
-const char *gateways_host_refusal(const struct inputs *in, const char *name);
+/* Returns whether allowedHosts permits a name in spec.hosts. Without that key, a gateway may list
+ * any host, because only DNS leads callers to its load balancer. */
+bool gateways_host_is_allowed(const struct inputs *in, const char *name);
+
+/* Returns the message for those of the names (const char *) that are not allowed, or NULL. */
+const char *gateways_hosts_refusal(const struct inputs *in, const struct vec *names);
 
 /* Returns the entries (struct host *) of a SharedGateway's own list that allowedHosts permits. */
 struct vec gateways_allowed_hosts(const struct inputs *in);

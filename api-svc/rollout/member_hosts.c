@@ -25,7 +25,7 @@ static struct vec new_hosts(const struct inputs *in)
 	struct vec hosts = { 0 };
 
 	vec_foreach (char *, name, &in->api.hosts)
-		if (!vec_has_str(&accepted, name) && !gateways_host_refusal(in, name))
+		if (!vec_has_str(&accepted, name) && gateways_host_is_allowed(in, name))
 			vec_add(in->arena, &hosts, name);
 	return hosts;
 }
@@ -36,10 +36,10 @@ static void all_refused_check(struct inputs *in)
 	const struct vec accepted = accepted_hosts(in, gateways_secret(in, in->api.shared_gateway));
 
 	vec_foreach (const char *, name, &in->api.hosts)
-		if (vec_has_str(&accepted, name) || !gateways_host_refusal(in, name))
+		if (vec_has_str(&accepted, name) || gateways_host_is_allowed(in, name))
 			return;
 	inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED, "spec.hosts: %s",
-		gateways_host_refusal(in, in->api.hosts.at[0]));
+		gateways_hosts_refusal(in, &in->api.hosts));
 }
 
 void member_hosts_read(struct inputs *in)
@@ -90,14 +90,14 @@ struct check member_hosts_check(const struct inputs *in)
 	const struct vec list = gateways_spec(in, gateway).listed_hosts;
 
 	vec_foreach (const char *, name, &in->api.hosts) {
-		const char *refusal = gateways_host_refusal(in, name);
 		const char *obstacle = host_list_obstacle(in->arena, &list, name, gateway);
 
 		if (!vec_has_str(&accepted, name))
 			continue;
-		if (refusal)
+		if (!gateways_host_is_allowed(in, name))
 			return check_failed(in->arena, COND_HOSTS_SERVED, REASON_REF_NOT_PERMITTED,
-				PATIENCE_NONE, "spec.hosts: %s", refusal);
+				PATIENCE_NONE, "spec.hosts: %s",
+				gateways_hosts_refusal(in, &in->api.hosts));
 		if (obstacle)
 			return check_failed(in->arena, COND_HOSTS_SERVED, REASON_HOST_NOT_FOUND,
 				PATIENCE_PRUNE, "spec.hosts: %s", obstacle);

@@ -6,6 +6,7 @@
 #include "api-svc/pod/pod.h"
 #include "api-svc/stage/reports.h"
 #include "lib/api/host_fields.h"
+#include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -20,14 +21,16 @@ void hosts_fill(const struct inputs *in, struct pod *pod)
 
 struct check hosts_check(const struct inputs *in)
 {
-	vec_foreach (const struct host *, host, &in->api.listed_hosts) {
-		const char *refusal = gateways_host_refusal(in, host->name);
+	struct vec names = { 0 };
 
-		if (refusal)
-			return check_failed(in->arena, COND_HOSTS_SERVED, REASON_REF_NOT_PERMITTED,
-				PATIENCE_NONE, "spec.hosts: %s", refusal);
-	}
-	return CHECK_NONE;
+	vec_foreach (const struct host *, host, &in->api.listed_hosts)
+		vec_add(in->arena, &names, arena_dup(in->arena, host->name));
+	const char *refusal = gateways_hosts_refusal(in, &names);
+
+	if (!refusal)
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_HOSTS_SERVED, REASON_REF_NOT_PERMITTED, PATIENCE_NONE,
+		"spec.hosts: %s", refusal);
 }
 
 /* Returns the list (struct host *) of a pod or a pod template. */

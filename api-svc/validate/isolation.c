@@ -89,29 +89,38 @@ static void check_document_passwords(struct inputs *in)
 
 /* ---- hosts and ports ---- */
 
+/* Adds the names in a list such as "a.example.com., b.example.com", without their last dots. */
+static void dns_names_add(struct arena *a, const char *text, struct vec *names)
+{
+	static const char separators[] = ", \t\n\v\f\r";
+
+	for (text += strspn(text, separators); *text; text += strspn(text, separators)) {
+		const size_t n = strcspn(text, separators);
+		const bool has_last_dot = n > 1 && text[n - 1] == '.';
+
+		vec_add(a, names, str_lower(a, arena_dupn(a, text, n - has_last_dot)));
+		text += n;
+	}
+}
+
 /* Checks the host names that ExternalDNS would point at the gateway's Service against
  * allowedHosts. */
 static void check_dns_names(struct inputs *in)
 {
+	struct vec names = { 0 };
+
 	json_foreach (annotation, in->api.service_annotations) {
 		const char *key = json_key(annotation);
-		const char *text = json_str(annotation);
 
-		if (!text || !str_starts(key, "external-dns.") || !str_ends(key, "hostname"))
-			continue;
-		/* The value is a list such as "a.example.com, b.example.com". The namespace must be
-		 * allowed to serve each host as a whole, hence the empty path. */
-		for (text += strspn(text, ", "); *text; text += strspn(text, ", ")) {
-			const char *host = arena_dupn(in->arena, text, strcspn(text, ", "));
-
-			if (!conf_host_is_allowed(&in->conf, in->ns, host, "", false))
-				inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
-					"spec.service.annotations: namespace \"%s\" may not serve %.253s; ask the "
-					"operator's administrator to add it to allowedHosts in ConfigMap controller-config",
-					in->ns, host);
-			text += strlen(host);
-		}
+		if (json_is_str(annotation) && str_starts(key, "external-dns.") &&
+			str_ends(key, "hostname"))
+			dns_names_add(in->arena, json_str(annotation), &names);
 	}
+	const char *refusal = conf_hosts_refusal(in->arena, &in->conf, in->ns, &names);
+
+	if (refusal)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"spec.service.annotations: %s", refusal);
 }
 
 /* Refuses an http-only document under httpsOnly, because its gateway would be ready but

@@ -48,11 +48,19 @@ static void host_validate(struct inputs *in, const char *host)
 			host);
 	else if (!name_is_subdomain(host))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, PATH,
-			"has \"%.100s\", expected a host name in lower case, such as shop.example",
-			host);
-	else if (!host_is_allowed(in, host) && in->api.listed_hosts.n == 0)
-		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED, PATH ": %s",
-			conf_host_refusal(in->arena, in->ns, host));
+			"has \"%.100s\", expected %s", host,
+			host_expected(host, "a host name in lower case, such as shop.example"));
+}
+
+/* Returns the message for the well-formed hosts that are not allowed, or NULL. */
+static const char *hosts_refusal(const struct inputs *in)
+{
+	struct vec hosts = { 0 };
+
+	vec_foreach (char *, host, &in->api.acme_hosts)
+		if (name_is_subdomain(host))
+			vec_add(in->arena, &hosts, host);
+	return conf_hosts_refusal(in->arena, &in->conf, in->ns, &hosts);
 }
 
 static bool spec_names_certificate(const struct api *api)
@@ -80,6 +88,9 @@ void acme_validate(struct inputs *in)
 	}
 	vec_foreach (const char *, host, &api->acme_hosts)
 		host_validate(in, host);
+	if (api->listed_hosts.n == 0 && hosts_refusal(in))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED, PATH ": %s",
+			hosts_refusal(in));
 	if (!spec_names_certificate(api))
 		finding_add(&in->findings, FINDING_UNUSED, PATH,
 			"gives the gateway no certificate; set %s to the Secret of cert-manager's Certificate",
@@ -104,11 +115,9 @@ struct check acme_check(const struct inputs *in)
 	const char *name = in->api.tls_secret;
 
 	/* On a gateway with several hosts, a refused one must not hold back the others. */
-	vec_foreach (const char *, host, &in->api.acme_hosts)
-		if (in->api.listed_hosts.n > 0 && !host_is_allowed(in, host))
-			return check_failed(in->arena, COND_CERTIFICATES_VALID,
-				REASON_REF_NOT_PERMITTED, PATIENCE_NONE, PATH ": %s",
-				conf_host_refusal(in->arena, in->ns, host));
+	if (in->api.listed_hosts.n > 0 && hosts_refusal(in))
+		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_REF_NOT_PERMITTED,
+			PATIENCE_NONE, PATH ": %s", hosts_refusal(in));
 	if (in->api.acme_hosts.n == 0 || !name || world_get(in->world, KIND_SECRET, in->ns, name))
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_CERT_PENDING, PATIENCE_LATE,

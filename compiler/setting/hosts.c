@@ -21,7 +21,7 @@ void hosts_read(struct model *m)
 		const char *name = host_normalize(r->a, json_str(v));
 
 		if (!name)
-			(void)value_refuse(r, p, HOST_EXPECTED);
+			(void)value_refuse(r, p, host_expected(json_str(v), HOST_EXPECTED));
 		else if (str_is_among(name, hosts->at, hosts->n))
 			(void)value_refuse(r, p, "each host only once");
 		else

@@ -398,8 +398,9 @@ static void check_hostname(const char *path, const char *host, struct findings *
 			host);
 	else if (host && !name_is_subdomain(host))
 		finding_add(f, FINDING_INVALID_FIELD, path,
-			"\"%.64s\" is not a host name: write it like api.corp.example, in lower case, without https:// and path",
-			host);
+			"\"%.64s\" is not a host name: write %s", host,
+			host_expected(host,
+				"it like api.corp.example, in lower case, without https:// and path"));
 }
 
 static void check_http_route(const struct api_http_route *r, struct findings *f)

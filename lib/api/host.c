@@ -75,6 +75,14 @@ char *host_normalize(struct arena *a, const char *text)
 	return name;
 }
 
+const char *host_expected(const char *text, const char *otherwise)
+{
+	for (; text && *text; text++)
+		if ((unsigned char)*text >= 0x80)
+			return "the name's ASCII form (Punycode), such as xn--bcher-kva.example for bücher.example";
+	return otherwise;
+}
+
 bool hosts_overlap(const struct vec *x, const struct vec *y)
 {
 	vec_foreach (const char *, name, x)

@@ -24,13 +24,17 @@ enum {
 /* An entry of a gateway's list. */
 struct host {
 	const char *name;
-	const char *tls_secret;	 /* NULL if the host has the gateway's certificate */
+	const char *tls_secret;	 /* NULL if the host has no certificate of its own */
 	const char *redirect_to; /* may be NULL */
 };
 
 /* Returns the normal form of a name in a manifest, or NULL unless it is a DNS name or a wildcard.
  * An IP address is not a name. */
 char *host_normalize(struct arena *a, const char *text);
+
+/* Returns what a message expects instead of a malformed name: its ASCII form if the text has other
+ * letters, and else `otherwise`. The text may be NULL. */
+const char *host_expected(const char *text, const char *otherwise);
 
 bool host_is_wildcard(const char *name);
 

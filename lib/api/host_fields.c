@@ -29,7 +29,7 @@ static const char *name_read(
 
 	if (text && !name)
 		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, key),
-			"is \"%.100s\", expected " HOST_EXPECTED, text);
+			"is \"%.100s\", expected %s", text, host_expected(text, HOST_EXPECTED));
 	return name;
 }
 

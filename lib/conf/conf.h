@@ -295,8 +295,13 @@ void conf_add_own_mounts(
 bool conf_host_is_allowed(
 	const struct conf *c, const char *ns, const char *host, const char *path, bool is_shared);
 
-/* Returns the message for a namespace that may not serve a host as a whole. */
-const char *conf_host_refusal(struct arena *a, const char *ns, const char *host);
+/* Returns the namespace's first entry that allows only a path of the host, or NULL. */
+const char *conf_host_find_path_entry(const struct conf *c, const char *ns, const char *host);
+
+/* Returns a message that names each of the hosts (const char *) that the namespace may not serve as
+ * a whole, or NULL if it may serve all. */
+const char *conf_hosts_refusal(
+	struct arena *a, const struct conf *c, const char *ns, const struct vec *hosts);
 
 /* {"controller-config.operatorMode":"clusterIP",…}: the valid values of that object's keys that are
  * in force, set or kept. Keys that have their default are not part of it. */

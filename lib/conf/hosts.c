@@ -1,6 +1,7 @@
 /* The configuration key allowedHosts lists the hosts, and the paths of a host, that each namespace
  * may serve. */
 #include "lib/api/finding.h"
+#include "lib/api/host.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -31,10 +32,11 @@ static const char *hosts_check(struct arena *a, const struct json *hosts)
 				json_key(list));
 		json_foreach (entry, list)
 			if (!entry_is_valid(a, json_str(entry)))
-				return arena_printf(a,
-					"%s: \"%.100s\" is not valid, expected api.example.com, \"*.example.com\" or api.example.com/path",
+				return arena_printf(a, "%s: \"%.100s\" is not valid, expected %s",
 					json_key(list),
-					json_is_str(entry) ? json_str(entry) : json_text(a, entry));
+					json_is_str(entry) ? json_str(entry) : json_text(a, entry),
+					host_expected(json_str(entry),
+						"api.example.com, \"*.example.com\" or api.example.com/path"));
 	}
 	return NULL;
 }
@@ -100,10 +102,37 @@ bool conf_host_is_allowed(
 	return is_shared;
 }
 
-const char *conf_host_refusal(struct arena *a, const char *ns, const char *host)
+const char *conf_host_find_path_entry(const struct conf *c, const char *ns, const char *host)
 {
+	json_foreach (entry, json_get(c->allowed_hosts, ns)) {
+		const char *path = strchr(json_str(entry), '/');
+
+		if (path && entry_covers(json_str(entry), host, path))
+			return json_str(entry);
+	}
+	return NULL;
+}
+
+const char *conf_hosts_refusal(
+	struct arena *a, const struct conf *c, const char *ns, const struct vec *hosts)
+{
+	const char *partial = NULL;
+	struct str names;
+	size_t n = 0;
+
+	str_init(&names, a, MAX_HOSTS * (MAX_HOST_BYTES + strlen(", ")));
+	vec_foreach (const char *, host, hosts) {
+		if (conf_host_is_allowed(c, ns, host, "", false))
+			continue;
+		str_addf(&names, "%s%.253s", n++ > 0 ? ", " : "", host);
+		partial = partial ? partial : conf_host_find_path_entry(c, ns, host);
+	}
+	if (n == 0)
+		return NULL;
 	return arena_printf(a,
-		"namespace \"%s\" may not serve all of %s; ask the operator's administrator "
-		"to add it without a path to allowedHosts in ConfigMap controller-config",
-		ns, host);
+		"namespace \"%s\" may not serve %s; ask the operator's administrator to add %s to "
+		"allowedHosts in ConfigMap controller-config%s",
+		ns, names.ptr, n > 1 ? "them" : "it",
+		partial ? arena_printf(a, ", where the entry %s allows only that path", partial)
+			: "");
 }

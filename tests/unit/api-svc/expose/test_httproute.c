@@ -125,9 +125,9 @@ static void each_host_must_be_allowed(void **state UNUSED)
 	served_spec(s, "{'httpRoute':{'hostnames':['a.example','b.example']}}");
 	served_settle(s);
 	served_assert_has(s, route_of(s), "[\"a.example\",\"b.example\"]");
-	served_spec(s, "{'httpRoute':{'hostnames':['a.example','b.example','bank.example']}}");
+	served_spec(s, "{'httpRoute':{'hostnames':['a.example','c.example','bank.example']}}");
 	served_settle(s);
-	served_says(s, "Exposed", "may not serve bank.example/v1");
+	served_says(s, "Exposed", "may not serve c.example, bank.example; ask");
 	served_assert_has(s, route_of(s), "[\"a.example\",\"b.example\"]");
 	served_configure(s, "controller-config", "{'allowedHosts':'shop: [a.example]'}");
 	served_settle(s);

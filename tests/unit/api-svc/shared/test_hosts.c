@@ -274,7 +274,7 @@ static void a_host_that_allowed_hosts_refuses_affects_only_itself(void **state U
 		strstr(template_text(s), "\"*.apps.example,api.example,example>www.example\""));
 	assert_null(strstr(template_text(s), "www.example=team-acme"));
 	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "True");
-	sharing_says(s, KIND_SHARED_GATEWAY, "team", "HostsServed", "not serve all of www.example");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "HostsServed", "not serve www.example; ask");
 	sharing_says(s, KIND_SHARED_GATEWAY, "team", "CertificatesValid", "False RefNotPermitted");
 	served_says(s, "HostsServed", "False RefNotPermitted");
 	assert_url(s, "https://api.example/v1");
@@ -286,6 +286,12 @@ static void a_host_that_allowed_hosts_refuses_affects_only_itself(void **state U
 	sharing_settle(s);
 	served_says(s, "ResolvedRefs", "False RefNotPermitted");
 	assert_served_at(s, "api.example\n");
+
+	served_configure(s, "controller-config", "{'allowedHosts':'shop: [example, a.example]'}");
+	sharing_settle(s);
+	sharing_says(
+		s, KIND_API, "orders", "HostsServed", "not serve www.example, api.example; ask");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "HostsServed", "add them to allowedHosts");
 }
 
 static void urls_have_the_first_exact_host(void **state UNUSED)

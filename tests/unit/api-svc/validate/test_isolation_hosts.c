@@ -42,7 +42,7 @@ static void a_host_needs_an_entry_for_the_namespace(void **state UNUSED)
 		served_assert_lacks(s,
 			json_format(a, "[%j]", served_get(s, KIND_VIRTUAL_SERVICE, "store")),
 			"bank.example");
-		served_says(s, "Exposed", "namespace \"shop\" may not serve bank.example/v1");
+		served_says(s, "Exposed", "namespace \"shop\" may not serve bank.example; ask");
 		served_says(s, "Stalled", "True RefNotPermitted");
 		assert_string_equal(json_str(served_status(s, "endpoint")), "<pending>");
 		served_configure(s, "controller-config", "{'allowedHosts':'bank: [shop.example]'}");
@@ -76,6 +76,47 @@ static void a_dns_name_needs_one_too(void **state UNUSED)
 	served_settle(s);
 	served_says(s, "ResolvedRefs", "may not serve bank.example");
 	assert_null(served_get(s, KIND_SERVICE, "store"));
+	served_spec(s,
+		"{'service':{'annotations':{'external-dns.alpha.kubernetes.io/hostname':'bank.example.,\\n\\tshop.example.\\r\\nshop.example.bank.example'}}}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs",
+		"may not serve bank.example, shop.example.bank.example; ask the operator");
+	served_spec(s,
+		"{'service':{'annotations':{'external-dns.alpha.kubernetes.io/hostname':'\\tShop.example., shop.example\\n'}}}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+}
+
+static void a_refusal_names_a_path_only_if_an_entry_has_one(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_isolated(a);
+
+	served_configure(s, "controller-config", "{'allowedHosts':'shop: [shop.example/v2]'}");
+	assert_false(gets_ingress(s, "shop.example"));
+	served_says(s, "Exposed", "may not serve shop.example/v1;");
+	served_says(s, "Exposed", "another host or base path");
+	assert_false(gets_ingress(s, "bank.example"));
+	served_assert_lacks(s, served_status(s, "problem"), "path");
+}
+
+static void a_name_with_an_umlaut_is_told_its_ascii_form(void **state UNUSED)
+{
+	static const char *const specs[] = {
+		"{'ingressHostname':'bücher.example'}",
+		"{'httpRoute':{'hostnames':['bücher.example']}}",
+		"{'service':{'redirectHTTP':true,'acmeHosts':['bücher.example']}}",
+		"{'sharedGateway':'team','hosts':['*.bücher.example']}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+
+		served_spec(s, specs[i]);
+		served_settle(s);
+		served_says(s, "Accepted", "such as xn--bcher-kva.example");
+	}
 }
 
 static void give_path_to(struct served *s, const char *ns, const char *path)
@@ -302,6 +343,8 @@ int main(void)
 		cmocka_unit_test(a_host_needs_an_entry_for_the_namespace),
 		cmocka_unit_test(mcp_metadata_goes_with_the_path_of_its_endpoint),
 		cmocka_unit_test(a_dns_name_needs_one_too),
+		cmocka_unit_test(a_refusal_names_a_path_only_if_an_entry_has_one),
+		cmocka_unit_test(a_name_with_an_umlaut_is_told_its_ascii_form),
 		cmocka_unit_test(a_path_below_that_of_another_namespace_is_taken),
 		cmocka_unit_test(the_time_of_a_claim_counts_and_not_the_age_of_its_ingress),
 		cmocka_unit_test(a_refused_api_loses_a_host_that_is_taken_from_it),

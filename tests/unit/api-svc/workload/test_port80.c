@@ -116,7 +116,8 @@ static void a_host_must_be_allowed_as_a_whole_and_can_be_withdrawn(void **state 
 	struct served *s = balanced(served_isolated(a));
 
 	service_set(s, ACME);
-	served_says(s, "ResolvedRefs", "may not serve all of shop.example");
+	served_says(s, "ResolvedRefs", "may not serve shop.example, www.shop.example; ask");
+	served_assert_lacks(s, served_status(s, "problem"), "path");
 	served_configure(s, "controller-config",
 		"{'allowedHosts':'shop: [shop.example, www.shop.example]'}");
 	served_settle(s);
@@ -125,7 +126,8 @@ static void a_host_must_be_allowed_as_a_whole_and_can_be_withdrawn(void **state 
 	served_configure(s, "controller-config",
 		"{'allowedHosts':'shop: [shop.example, www.shop.example/v1]'}");
 	served_settle(s);
-	served_says(s, "ResolvedRefs", "may not serve all of www.shop.example");
+	served_says(s, "ResolvedRefs", "may not serve www.shop.example; ask");
+	served_says(s, "ResolvedRefs", "the entry www.shop.example/v1 allows only that path");
 	assert_null(served_get(s, KIND_SERVICE, "store-acme-" WWW));
 	assert_non_null(served_get(s, KIND_SERVICE, "store-acme-" SHOP));
 }
