@@ -7,7 +7,8 @@
 #include "gateway/core/http/route.h"
 
 /* Returns the methods that the body of this POST may name. Returns 0 if the body need not be
- * searched, because no other method at its URL is hidden or admits fewer callers. */
+ * searched, because OPA does not judge the call, and no other method at its URL is hidden or admits
+ * fewer callers. */
 unsigned int method_overrides_in_body(const struct routed_call *call);
 
 #endif

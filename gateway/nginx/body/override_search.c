@@ -5,7 +5,8 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 
-#define REMEDY "the body's field _method names a method that is missing or has other guards here"
+#define REMEDY                                                                                     \
+	"the body's field _method names a method that is missing, has other guards, or is judged by a service or hook"
 
 struct stream {
 	struct override_search *search;

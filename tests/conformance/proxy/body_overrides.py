@@ -132,6 +132,21 @@ def a_body_is_searched_only_beside_a_hidden_or_stricter_method(world, _):
 
 
 @pytest.mark.story
+def a_body_cannot_name_another_method_than_opa_has_judged(world, _):
+    gateway, edit = serve(world, False)
+    with running(Service()) as service:
+        edit(ALL, authorization=service.setting())
+        for kind in FORM, JSON, MULTIPART:
+            found = [status_of(world, gateway, "/x", kind, body_of(kind, name)) for name in ("post", "put", "delete")]
+            assert found == [200, 400, 400], kind
+        policy = {"name": "company", "overrides": {"authorization": service.setting()}}
+        forward = service.setting(protocol="forward")
+        edit(ALL | {"signIn": False}, authorization=forward | {"url": forward["url"] + "/own"}, apiPolicies=[policy])
+        assert delete_status(gateway, "/x") == 400
+    return gateway
+
+
+@pytest.mark.story
 def validated_and_hooked_bodies_and_tool_calls_are_searched(world, _):
     content = {kind.partition(";")[0]: {"schema": {"type": "object"}} for kind in (FORM, JSON, MULTIPART)}
     post, delete = {"requestBody": {"content": content}, "x-wso2-disable-security": True}, {"delete": {}}
