@@ -351,6 +351,26 @@ static enum refusal_id issuer_find(
 	return closest;
 }
 
+/* Names the token's issuer and the expected ones. Returns NULL if the token's is among them. */
+static const char *issuer_mismatch_text(const struct decision *d, const struct token *t)
+{
+	const struct contract_requirement *r = d->required;
+	const char **names = arena_alloc(d->a, r->n_issuers * sizeof(*names));
+	size_t n = 0;
+
+	for (size_t i = 0; i < r->n_issuers; i++) {
+		const struct contract_issuer *s = &d->core->contract->issuers[r->issuers[i]];
+
+		if (!s->ignores_iss && !str_is_among(s->issuer, names, n))
+			names[n++] = s->issuer;
+	}
+	if (n == 0 || str_is_among(t->issuer, names, n))
+		return NULL;
+	return claim_mismatch_text(d->a, "iss",
+		(struct texts){ t->issuer, *t->issuer ? strlen(t->issuer) + 1 : 0 },
+		&(struct contract_words){ names, n });
+}
+
 /* Tells the log what the Security's entries for the token's issuer expect. */
 static bool token_refuse(struct decision *d, const struct token *t, enum refusal_id why)
 {
@@ -362,6 +382,8 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 			return decision_refuse_closed(d,
 				d->core->contract->issuers[r->issuers[i]].security,
 				issuer_closure(d, r->issuers[i]));
+	if (why == REFUSAL_ISSUER)
+		d->verdict->detail = issuer_mismatch_text(d, t);
 	if (why == REFUSAL_PUBLIC_TOKEN)
 		d->verdict->detail =
 			"claim role is \"anon\"; to admit it, list it in the Security: claims: {role: [anon, authenticated]}";

@@ -118,6 +118,15 @@ def the_log_advises_only_an_audience_that_selects_the_api(world, _):
     return gateway
 
 
+@pytest.mark.story
+def the_log_names_the_found_and_the_expected_issuers(world, _):
+    gateway = serve(world, "security: [staff: []]\n" + ANY_PATH, {"staff": {}, "partners": {}})
+    assert detail(gateway, bearer(world, "staf")) == 'claim iss is "staf", expected "staff" or "partners"'
+    assert len(detail(gateway, bearer(world, "\n" * 2000))) < 500
+    assert b"partners" not in call(gateway, "/a/x", bearer(world, "staf")).body
+    return gateway
+
+
 @pytest.mark.story(
     variants=[
         ("{name}, for GitHub", GITHUB, "repository_id", ("iss", "ref", "actor", "job_workflow_ref", "project_id")),
