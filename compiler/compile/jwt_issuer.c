@@ -119,7 +119,7 @@ void jwt_issuer_put(struct reader *r, const struct toolkit_security *security, s
 			   .at = from->claims });
 	if (issuer_lacks_owner(to))
 		reader_warn(r, "GuardCannotBeMet", (struct place){ .path = security->name }, "%s",
-			public_issuer_explain(r->a, public_issuer_find(to->issuer)));
+			public_issuer_explain(r->a, public_issuer_find(to->issuer, to->audience)));
 	to->scope_prefix = str_empty(from->scope_prefix) ? NULL : from->scope_prefix;
 	to->needs_deny_list = security->has_deny;
 	to->keys = arena_alloc(r->a, (from->n_keys + 1) * sizeof(*to->keys));

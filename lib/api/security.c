@@ -147,7 +147,7 @@ bool security_entry_has_default_audience(const struct security_entry *e)
 
 const char *security_entry_owner_error(struct arena *a, const struct security_entry *e)
 {
-	const struct public_issuer *issuer = public_issuer_find(e->issuer);
+	const struct public_issuer *issuer = public_issuer_find(e->issuer, e->audience);
 
 	if (!issuer)
 		return NULL;

@@ -402,8 +402,8 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 		if (s->audience && !token_has_audience(t, s->audience))
 			audiences.at[audiences.n++] = s->audience;
 		else if (why == REFUSAL_ISSUER_CLAIM && issuer_lacks_owner(s))
-			d->verdict->detail =
-				public_issuer_explain(d->a, public_issuer_find(s->issuer));
+			d->verdict->detail = public_issuer_explain(
+				d->a, public_issuer_find(s->issuer, s->audience));
 		else if (why == REFUSAL_ISSUER_CLAIM && unmet)
 			d->verdict->detail = claim_rule_explain(d->a, unmet, t);
 		else if (why == REFUSAL_ISSUER_CLAIM && !d->verdict->detail)

@@ -13,16 +13,23 @@ enum {
 struct public_issuer {
 	const char *issuer;
 	const char *owner_claims[MAX_OWNER_CLAIMS];
+	const char *sign_in_suffix; /* of the audiences that are meant for all users, or NULL */
 };
+
+#define GOOGLE                                                                                     \
+	.owner_claims = { "email", "hd", "sub", "azp" },                                           \
+	.sign_in_suffix = ".apps.googleusercontent.com"
 
 static const struct public_issuer public_issuers[] = {
 	{ "https://token.actions.githubusercontent.com",
-		{ "repository_owner", "repository_owner_id", "repository", "repository_id",
-			"enterprise", "enterprise_id", "workflow_ref", "sub" } },
+		.owner_claims = { "repository_owner", "repository_owner_id", "repository",
+			"repository_id", "enterprise", "enterprise_id", "workflow_ref", "sub" } },
 	{ "https://gitlab.com",
-		{ "namespace_path", "namespace_id", "project_path", "project_id",
+		.owner_claims = { "namespace_path", "namespace_id", "project_path", "project_id",
 			"job_namespace_path", "job_namespace_id", "job_project_path",
 			"job_project_id", "ci_config_ref_uri", "sub" } },
+	{ "https://accounts.google.com", GOOGLE },
+	{ "accounts.google.com", GOOGLE },
 };
 
 bool claim_replaces_audience(const char *claim)
@@ -32,10 +39,16 @@ bool claim_replaces_audience(const char *claim)
 	return str_is_among(claim, names, ARRAY_LEN(names));
 }
 
-const struct public_issuer *public_issuer_find(const char *issuer)
+static bool audience_is_sign_in(const struct public_issuer *p, const char *audience)
+{
+	return audience && p->sign_in_suffix && str_ends(audience, p->sign_in_suffix);
+}
+
+const struct public_issuer *public_issuer_find(const char *issuer, const char *audience)
 {
 	for (size_t i = 0; i < ARRAY_LEN(public_issuers); i++)
-		if (str_eq(public_issuers[i].issuer, issuer))
+		if (str_eq(public_issuers[i].issuer, issuer) &&
+			!audience_is_sign_in(&public_issuers[i], audience))
 			return &public_issuers[i];
 	return NULL;
 }

@@ -31,8 +31,9 @@ bool claim_replaces_audience(const char *claim);
  * Actions does. Its entry admits nobody, unless it requires a claim that names an owner. */
 struct public_issuer;
 
-/* Returns NULL if the issuer is not public, or is NULL. */
-const struct public_issuer *public_issuer_find(const char *issuer);
+/* Returns the public issuer of an entry. Returns NULL if its issuer is not public, or its audience
+ * is that of a sign-in for all of the issuer's users. Either argument may be NULL. */
+const struct public_issuer *public_issuer_find(const char *issuer, const char *audience);
 bool public_issuer_has_owner_claim(const struct public_issuer *p, const char *claim);
 
 /* Returns the message, with its remedy, for an entry that names no owner. */

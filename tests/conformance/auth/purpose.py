@@ -131,6 +131,8 @@ def the_log_names_the_found_and_the_expected_issuers(world, _):
     variants=[
         ("{name}, for GitHub", GITHUB, "repository_id", ("iss", "ref", "actor", "job_workflow_ref", "project_id")),
         ("{name}, for GitLab", GITLAB, "project_id", ("iss", "ref", "user_login", "repository_id")),
+        ("{name}, for Google", "https://accounts.google.com", "email", ("iss", "email_verified")),
+        ("{name}, for Google without a scheme", "accounts.google.com", "azp", ("iss",)),
     ]
 )
 def an_entry_for_a_public_issuer_needs_an_owner(world, _, issuer, owner, weak_claims):

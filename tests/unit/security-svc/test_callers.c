@@ -136,6 +136,30 @@ static void a_public_issuer_without_an_owner_is_reported_and_the_security_stays_
 	assert_string_equal(test_condition(p, COND_ISSUERS_USABLE), "");
 }
 
+static void only_the_audience_of_a_sign_in_exempts_an_entry_for_google(void **state)
+{
+	static const char *const issuers[] = { "https://accounts.google.com",
+		"accounts.google.com" };
+	static const char *const cases[][2] = {
+		{ "audience: 1-a.apps.googleusercontent.com", "" },
+		{ "audience: jobs, claims: {hd: [shop.example]}", "" },
+		{ "audience: 'https://shop.example'", "False OwnerClaimMissing" },
+		{ "audience: a.apps.googleusercontent.com.example", "False OwnerClaimMissing" },
+		{ "audience: '*'", "False OwnerClaimMissing" },
+		{ "claims: {aud: [1-a.apps.googleusercontent.com]}", "False OwnerClaimMissing" },
+	};
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		const char *spec = arena_printf(*state,
+			"type: JWT, issuer: '%s', jwksURL: 'https://k.example', %s", issuers[i % 2],
+			cases[i / 2][0]);
+
+		assert_string_equal(
+			test_condition(reconciled(*state, spec, NULL), COND_ISSUERS_USABLE),
+			cases[i / 2][1]);
+	}
+}
+
 static void an_empty_list_of_consumers_accepts_no_other_key(void **state)
 {
 	assert_string_equal(policy_after(*state, "type: apiKey, consumers: []", NULL),
@@ -242,6 +266,7 @@ int main(void)
 		WITH_ARENA(entries_with_other_claims_stay_apart),
 		WITH_ARENA(
 			a_public_issuer_without_an_owner_is_reported_and_the_security_stays_ready),
+		WITH_ARENA(only_the_audience_of_a_sign_in_exempts_an_entry_for_google),
 		WITH_ARENA(an_empty_list_of_consumers_accepts_no_other_key),
 		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
 		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),

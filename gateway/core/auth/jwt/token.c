@@ -350,7 +350,7 @@ bool issuer_accepts_audience(const struct contract_issuer *s, const struct token
 
 bool issuer_lacks_owner(const struct contract_issuer *s)
 {
-	const struct public_issuer *issuer = public_issuer_find(s->issuer);
+	const struct public_issuer *issuer = public_issuer_find(s->issuer, s->audience);
 
 	for (size_t i = 0; issuer && i < s->claims.n; i++)
 		if (public_issuer_has_owner_claim(issuer, s->claims.at[i].name))
