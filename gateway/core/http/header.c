@@ -115,6 +115,7 @@ enum identity_family header_identity_family(struct span name)
 		{ { NAME("x-forwarded-user") }, IDENTITY_FORWARDED_USER },
 		{ { NAME("x-forwarded-email") }, IDENTITY_FORWARDED_USER },
 		{ { NAME("x-forwarded-groups") }, IDENTITY_FORWARDED_USER },
+		{ { NAME("x-forwarded-preferred-username") }, IDENTITY_FORWARDED_USER },
 		{ { NAME("remote-user") }, IDENTITY_REMOTE_USER },
 		{ { NAME("remote-groups") }, IDENTITY_REMOTE_USER },
 		{ { NAME("remote-name") }, IDENTITY_REMOTE_USER },

@@ -205,9 +205,29 @@ static bool prefixes_cover(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+/* Returns whether the name is an identity header of a family that the backend gets from claims, at
+ * this operation or another. The backend then trusts the gateway for the whole family. */
+static bool family_is_from_claims(const struct header_rules *rules, struct span name)
+{
+	if (rules->n_from_claims == 0 && rules->withheld.n == 0)
+		return false;
+	const enum identity_family family = header_identity_family(name);
+
+	if (family == IDENTITY_NONE)
+		return false;
+	for (size_t i = 0; i < rules->n_from_claims; i++)
+		if (header_identity_family(span_of(rules->from_claims[i].name)) == family)
+			return true;
+	for (size_t i = 0; i < rules->withheld.n; i++)
+		if (header_identity_family(span_of(rules->withheld.at[i])) == family)
+			return true;
+	return false;
+}
+
 bool header_rules_strip(const struct header_rules *rules, struct span name)
 {
-	return header_rules_replace(rules, name) || prefixes_cover(rules, name);
+	return header_rules_replace(rules, name) || prefixes_cover(rules, name) ||
+	       family_is_from_claims(rules, name);
 }
 
 static const struct answer_header *entry_find(

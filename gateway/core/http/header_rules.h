@@ -64,7 +64,8 @@ const char *header_rule_request_error(const char *name, enum request_value value
 bool header_rules_replace(const struct header_rules *rules, struct span name);
 
 /* Returns whether the rules keep a caller's header from the backend. Unlike header_rules_replace,
- * it reads a final "*" in `remove` as any rest of a name. */
+ * it reads a final "*" in `remove` as any rest of a name, and covers the whole family of an
+ * identity header that comes from a claim. */
 bool header_rules_strip(const struct header_rules *rules, struct span name);
 
 /* Returns whether the rules set this header, whatever the value's source. `rules` may be NULL. */
