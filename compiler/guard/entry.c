@@ -31,6 +31,12 @@ const struct json *list_find_lacking(const struct json *needed, const struct jso
 	return NULL;
 }
 
+bool value_decides_entry(
+	struct arena *a, const struct entry_kind *kind, const struct json *value, const char *name)
+{
+	return kind->is_lifted(value) || (!kind->adds_up && kind->is_named(a, value, name));
+}
+
 const char *entry_describe(struct arena *a, const struct entry_kind *kind, const char *name)
 {
 	return kind->lifted_part ? arena_printf(a, "the %s", kind->noun)

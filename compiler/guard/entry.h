@@ -22,8 +22,8 @@ struct entry_kind {
 	const char *part; /* the member that contains the entries, or NULL for claims */
 	/* If the part can be lifted beside the rest of the value: the JSON text that does so. */
 	const char *lifted_part;
-	/* Two sources for the same operations are meant to add up, so only a narrower one may
-	 * change the entry. */
+	/* Nobody who adds to the entry means to remove a part of it, so another value does not
+	 * replace it. It must be repeated or lifted. */
 	bool adds_up;
 
 	/* Returns the names (const char *) of the value's entries. */
@@ -46,6 +46,10 @@ extern const struct entry_kind entries_of_allow;
 extern const struct entry_kind entries_of_deny;
 extern const struct entry_kind entries_of_claim_headers;
 extern const struct entry_kind entries_of_removed_headers;
+
+/* Returns whether the value changes or lifts the entry of that name on purpose. */
+bool value_decides_entry(
+	struct arena *a, const struct entry_kind *kind, const struct json *value, const char *name);
 
 /* Names an entry for a message, such as `the claim "role"`. */
 const char *entry_describe(struct arena *a, const struct entry_kind *kind, const char *name);

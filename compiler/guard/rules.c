@@ -31,7 +31,7 @@ bool rule_decides_entry(struct arena *a, const struct model_operation *op,
 	/* A HEAD's copy of its GET's value has the exceptions that were made for GET. */
 	if (value && rule->is_derived && rule != op->inherited)
 		return true;
-	return g->entries->is_lifted(value) || g->entries->is_named(a, value, name);
+	return value_decides_entry(a, g->entries, value, name);
 }
 
 const char *entry_find_undecided(const struct guard_pair *pair, const struct guard *g,

@@ -14,7 +14,9 @@
 enum reach {
 	REACH_NARROWER,
 	REACH_EQUAL,
-	REACH_WIDER, /* its author may not have thought of the weaker source */
+	/* From here on, its author may not have thought of the weaker source. */
+	REACH_WIDER,
+	REACH_OVERLAPPING,
 };
 
 /* The sources of one guard's setting, for an operation or the root. */
@@ -66,20 +68,28 @@ static bool rule_is_within(
 	return *is_within;
 }
 
-/* Works like reach_by_width, but a rule that only overlaps the weaker one counts as wider. */
-static enum reach reach_exactly(
+static enum reach reach_of_prefixes(const char *strong, const char *weak)
+{
+	if (template_covers(weak, strong))
+		return template_covers(strong, weak) ? REACH_EQUAL : REACH_NARROWER;
+	return template_covers(strong, weak) ? REACH_WIDER : REACH_OVERLAPPING;
+}
+
+static enum reach reach_of(
 	const struct sources *s, const struct model_rule *strong, const struct model_rule *weak)
 {
 	const enum reach reach = reach_by_width(s, strong, weak);
 
-	if (!s->op || !strong || !weak || rule_width(weak, s->op) == SIZE_MAX)
+	if (!s->op || !strong || !weak || rule_width(weak, s->op) == SIZE_MAX ||
+		rule_width(strong, s->op) == SIZE_MAX)
 		return reach;
-	if (strong->prefix && weak->prefix && !template_covers(weak->prefix, strong->prefix))
-		return REACH_WIDER;
 	if (strong->prefix && weak->prefix)
-		return template_covers(strong->prefix, weak->prefix) ? REACH_EQUAL : REACH_NARROWER;
-	return rule_is_for_one(s->op, strong) || rule_is_within(s->m, strong, weak) ? reach
-										    : REACH_WIDER;
+		return reach_of_prefixes(strong->prefix, weak->prefix);
+	if (reach < REACH_WIDER &&
+		(rule_is_for_one(s->op, strong) || rule_is_within(s->m, strong, weak)))
+		return reach;
+	return !weak->prefix && rule_is_within(s->m, weak, strong) ? REACH_WIDER
+								   : REACH_OVERLAPPING;
 }
 
 /* ---- reports ---- */
@@ -108,6 +118,19 @@ static void loss_warn(const struct sources *s, struct place lost, const char *na
 	reader_warn(&s->m->reader, "SettingDropped", lost,
 		"\"%.100s\" does not apply, because %s replaces the whole value; repeat it there, or remove it here",
 		name, origin_path(s, s->origins.at[0]));
+}
+
+/* Names both values, and advises neither, because only the author knows which is the stricter. */
+static const char *conflict_describe(const struct sources *s, const struct setting_origin *weak,
+	const struct setting_origin *strong)
+{
+	struct arena *a = s->m->reader.a;
+
+	return arena_printf(a,
+		"%s is %.*s, but %s is %.*s; decide between them with a last rule that has match: \"%s %.200s\"",
+		origin_path(s, weak), GUARD_MAX_SHOWN_BYTES, json_text(a, weak->place.at),
+		origin_path(s, strong), GUARD_MAX_SHOWN_BYTES, json_text(a, strong->place.at),
+		operation_method(s->op), s->op->template);
 }
 
 /* Says how a source that is not wider lifts the entry. */
@@ -149,7 +172,7 @@ static const char *entry_remedy(
 	const struct setting_origin *weak = s->origins.at[i];
 	const struct json *needed = needed_merge(s, i);
 
-	if (reach_exactly(s, strong->rule, weak->rule) != REACH_WIDER)
+	if (reach_of(s, strong->rule, weak->rule) < REACH_WIDER)
 		return arena_printf(a, "to keep it, write %s there; to lift it, %s",
 			advice_keeping_line(
 				a, s->guard, policy_merge(a, s->row, needed, strong->place.at)),
@@ -169,21 +192,14 @@ static bool entry_is_decided(const struct sources *s, const struct guard_entry *
 	const struct setting_origin *weak, const struct setting_origin *strong)
 {
 	struct arena *a = s->m->reader.a;
-	const struct entry_kind *kind = entry->kind;
+	const enum reach reach = reach_of(s, strong->rule, weak->rule);
 	const bool is_stated =
 		strong->rule ? rule_decides_entry(a, s->op, strong->rule, s->guard, entry->name)
-			     : kind->is_named(a, strong->place.at, entry->name);
+			     : value_decides_entry(a, entry->kind, strong->place.at, entry->name);
 
-	switch (reach_exactly(s, strong->rule, weak->rule)) {
-	case REACH_NARROWER:
-		/* The calls of an operation with a fixed response reach no backend. */
-		return is_stated || (s->op && s->op->contract.fixed_response);
-	case REACH_EQUAL:
-		return kind->is_lifted(strong->place.at) || (is_stated && !kind->adds_up);
-	case REACH_WIDER:
-		break;
-	}
-	return false;
+	/* The calls of an operation with a fixed response reach no backend. */
+	return (reach < REACH_WIDER && is_stated) ||
+	       (reach == REACH_NARROWER && s->op && s->op->contract.fixed_response);
 }
 
 /* Returns the source that drops an entry of source i by accident, or NULL if there is none. A still
@@ -210,10 +226,52 @@ static const struct setting_origin *dropper_find(
 	return dropper;
 }
 
+/* Returns whether `other` has its own value for an entry of `value`, and does not keep that entry.
+ * It looks at all guards of the setting, because an advised line has them all. */
+static bool value_changes_entry(
+	const struct sources *s, const struct json *value, const struct json *other)
+{
+	struct arena *a = s->m->reader.a;
+	const struct guard *g;
+
+	for (size_t i = 0; (g = guard_at(i)); i++) {
+		const struct entry_kind *kind = g->entries;
+
+		if (!kind || kind->adds_up || !str_eq(g->field, s->row->field))
+			continue;
+		const struct vec names = kind->list(a, kind, value);
+
+		vec_foreach (const char *, name, &names)
+			if (kind->is_named(a, other, name) &&
+				!kind->is_kept(
+					s->m, &(struct guard_entry){ kind, value, name }, other))
+				return true;
+	}
+	return false;
+}
+
+/* Describes two sources that differ in an entry which the stronger one may not change. Returns NULL
+ * if there are none. */
+static const char *conflict_find(const struct sources *s)
+{
+	vec_foreach (const struct setting_origin *, weak, &s->origins)
+		for (size_t k = 0; k < weak_i; k++) {
+			const struct setting_origin *strong = s->origins.at[k];
+
+			if (reach_of(s, strong->rule, weak->rule) >= REACH_WIDER &&
+				(value_changes_entry(s, weak->place.at, strong->place.at) ||
+					value_changes_entry(s, strong->place.at, weak->place.at)))
+				return conflict_describe(s, weak, strong);
+		}
+	return NULL;
+}
+
 static void entries_check(const struct sources *s)
 {
 	const struct entry_kind *kind = s->guard->entries;
 	struct reader *r = &s->m->reader;
+	const char *conflict = NULL;
+	bool has_loss = false;
 
 	for (size_t i = 1; i < s->origins.n; i++) {
 		const struct setting_origin *weak = s->origins.at[i];
@@ -224,14 +282,18 @@ static void entries_check(const struct sources *s)
 				s, i, &(struct guard_entry){ kind, weak->place.at, name });
 			const char *key = s->guard->member ? s->guard->member : name;
 
-			if (dropper)
-				loss_refuse(s, place_get(r, weak->place, key), name, dropper,
-					entry_remedy(s, i, dropper));
+			if (!dropper)
+				continue;
+			if (!has_loss)
+				conflict = conflict_find(s);
+			has_loss = true;
+			loss_refuse(s, place_get(r, weak->place, key), name, dropper,
+				conflict ? conflict : entry_remedy(s, i, dropper));
 		}
 	}
 }
 
-/* ---- scopes, limits and other headers, which a narrower source replaces as a whole ---- */
+/* ---- scopes, `hidden` and `respond`, which a narrower source replaces as a whole ---- */
 
 /* Returns where the operation declares scopes outside their extension. The result has no value if
  * it declares none. */
@@ -252,19 +314,68 @@ bool value_lifts_declared_scopes(struct model *m, const struct model_operation *
 	       declared_scopes_find(&m->reader, op).at;
 }
 
-static void scope_refuse(
-	const struct sources *s, struct place p, const struct model_rule *weak, const char *lost)
+/* Returns whether one of the n strongest sources may replace the value of `weak`, which is NULL for
+ * a part of the document. A wider source may do so only with an empty list. */
+static bool value_is_decided(const struct sources *s, size_t n, const struct model_rule *weak)
+{
+	for (size_t k = 0; k < n; k++) {
+		const struct setting_origin *strong = s->origins.at[k];
+		const enum reach reach = reach_of(s, strong->rule, weak);
+		const struct json *value = strong->place.at;
+
+		if (reach < REACH_WIDER ||
+			(reach == REACH_WIDER && json_is_array(value) && !json_first(value)))
+			return true;
+	}
+	return false;
+}
+
+#define SCOPE_REMEDY                                                                               \
+	"to keep it, repeat it there or in a later, narrower rule; to lift it, remove it here"
+
+static void scopes_check(const struct sources *s)
+{
+	const struct setting_origin *strong = s->origins.at[0];
+	const struct model_operation *op = s->op;
+
+	vec_foreach (const struct setting_origin *, weak, &s->origins) {
+		const char *lost = json_str(list_find_lacking(weak->place.at, strong->value));
+
+		if (!lost || weak->value || value_is_decided(s, weak_i, weak->rule))
+			continue;
+		loss_refuse(s, weak->place, lost, strong,
+			reach_of(s, strong->rule, weak->rule) == REACH_OVERLAPPING
+				? conflict_describe(s, weak, strong)
+				: SCOPE_REMEDY);
+	}
+	/* An operation's own extension has already replaced the declared scopes. */
+	if (json_get(op->place.at, s->row->name))
+		return;
+	const struct place declared = declared_scopes_find(&s->m->reader, op);
+	const char *lost = declared.at ? security_scope_lacking(op, op->required_scopes) : NULL;
+
+	/* An author may be unable to edit the document, and then needs a rule to lift its scope. */
+	if (lost && !value_is_decided(s, s->origins.n, NULL))
+		loss_refuse(s, declared, lost, strong,
+			SCOPE_REMEDY ", or put a rule with scopes: [] before that one");
+}
+
+/* Checks `hidden` or `respond` against an overlapping rule. lint/rule_effects.c refuses a wider
+ * rule, as it does for every guard without parts. */
+static void closure_check(const struct sources *s)
 {
 	const struct setting_origin *strong = s->origins.at[0];
 
-	if (!lost || reach_by_width(s, strong->rule, weak) != REACH_WIDER)
-		return;
-	/* An author may be unable to edit the document, and then needs a rule to lift its scope. */
-	loss_refuse(s, p, lost, strong,
-		arena_printf(s->m->reader.a,
-			"to keep it, repeat it there or in a later, narrower rule; to lift it, remove it here%s",
-			weak ? "" : ", or put a rule with scopes: [] before that one"));
+	vec_foreach (const struct setting_origin *, weak, &s->origins)
+		if (s->guard->restricts(weak->place.at) &&
+			!json_equal(weak->place.at, strong->place.at) &&
+			reach_of(s, strong->rule, weak->rule) == REACH_OVERLAPPING &&
+			!value_is_decided(s, weak_i, weak->rule))
+			loss_refuse(s, weak->place, s->row->field, strong,
+				conflict_describe(s, weak, strong));
 }
+
+/* ---- limits and other headers, whose loss gets a warning ---- */
 
 static void headers_compare(const struct sources *s, const struct setting_origin *weak)
 {
@@ -283,46 +394,36 @@ static void headers_compare(const struct sources *s, const struct setting_origin
 	}
 }
 
-static void list_compare(const struct sources *s, const struct setting_origin *weak)
+static void limits_compare(const struct sources *s, const struct setting_origin *weak)
 {
 	const struct setting_origin *strong = s->origins.at[0];
 	const char *lost = json_str(list_find_lacking(weak->place.at, strong->value));
 
-	if (s->guard->flags & GUARD_IS_SCOPE)
-		scope_refuse(s, weak->place, weak->rule, lost);
-	else if (lost && (!s->op || reach_by_width(s, strong->rule, weak->rule) == REACH_WIDER))
+	if (lost && (!s->op || reach_of(s, strong->rule, weak->rule) >= REACH_WIDER))
 		loss_warn(s, weak->place, lost);
 }
 
 /* Compares the strongest source with each weaker one, up to the first empty value. */
 static void values_check(const struct sources *s)
 {
-	const struct model_operation *op = s->op;
-
 	vec_foreach (const struct setting_origin *, o, &s->origins) {
 		if (!json_first(o->place.at))
 			return;
 		if (o_i == 0 || o->value)
 			continue;
 		if (!(s->guard->flags & GUARD_OF_HEADER))
-			list_compare(s, o);
-		else if (!op) /* a rule that adds headers by name drops no others */
+			limits_compare(s, o);
+		else if (!s->op) /* a rule that adds headers by name drops no others */
 			headers_compare(s, o);
 	}
-	/* An operation's own extension has already replaced the declared scopes. */
-	if (!op || !(s->guard->flags & GUARD_IS_SCOPE) || json_get(op->place.at, s->row->name))
-		return;
-	const struct place declared = declared_scopes_find(&s->m->reader, op);
-
-	if (declared.at)
-		scope_refuse(s, declared, NULL, security_scope_lacking(op, op->required_scopes));
 }
 
 /* ---- all guards ---- */
 
 static bool guard_has_sources(const struct guard *g)
 {
-	return g->entries || g->flags & (GUARD_IS_SCOPE | GUARD_OF_RATE | GUARD_OF_HEADER);
+	return g->entries ||
+	       g->flags & (GUARD_IS_SCOPE | GUARD_CLOSES | GUARD_OF_RATE | GUARD_OF_HEADER);
 }
 
 static void level_check(struct sources s, const struct model_operation *op)
@@ -338,6 +439,10 @@ static void level_check(struct sources s, const struct model_operation *op)
 		return;
 	if (s.guard->entries)
 		entries_check(&s);
+	else if (s.guard->flags & GUARD_IS_SCOPE)
+		scopes_check(&s);
+	else if (s.guard->flags & GUARD_CLOSES)
+		closure_check(&s);
 	else
 		values_check(&s);
 }

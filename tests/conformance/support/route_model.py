@@ -78,7 +78,9 @@ def states(fields, guard):
     value = fields.get(FIELDS[guard])
     if value is None or guard not in ENTRIES:
         return value is not None
-    return ENTRIES[guard] in value or not value or value.get("allow") == ANYWHERE["allow"]
+    # Another list of denied ranges lifts no ban.
+    is_named = value.get("deny") == [] if guard == "unbanned" else ENTRIES[guard] in value
+    return is_named or not value or value.get("allow") == ANYWHERE["allow"]
 
 
 class Route:

@@ -1,5 +1,8 @@
 /* Each entry of a guard is kept, changed or lifted on its own, and the advised lines work. */
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/reports.h"
 #include "tests/support/unit.h"
 
@@ -25,6 +28,7 @@
 #define BOTH "claims: {amr: [mfa], roles: [admin]}"
 #define OFFICE "sourceRanges: {allow: [10.0.0.0/8]}"
 #define BANNED "sourceRanges: {deny: [10.1.0.0/16]}"
+#define OTHER_BAN "sourceRanges: {deny: [10.2.0.0/16]}"
 #define ANYWHERE "sourceRanges: {allow: [0.0.0.0/0, '::/0']}"
 #define REQUEST(rules) "headers: {request: {" rules "}}"
 
@@ -74,7 +78,9 @@ static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSE
 		{ RULES(T(BANNED) X("sourceRanges: {allow: [10.0.0.0/8], deny: []}")), .message = "" },
 		{ RULES(T(BANNED) X("sourceRanges: {deny: []}") X(OFFICE)), .message = "" },
 		{ RULES(T(BANNED) X(ANYWHERE)), .message = "" },
-		{ RULES(T(BANNED) X("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "" },
+		{ RULES(T(BANNED) X(OTHER_BAN)), .message = "write sourceRanges: {\"deny\":[\"10.1.0.0/16\",\"10.2.0.0/16\"]} there" },
+		{ RULES(T(BANNED) X("sourceRanges: {deny: [10.0.0.0/14]}")), .message = "" },
+		{ RULES(T(BANNED) X("sourceRanges: {deny: []}") X(OTHER_BAN)), .message = "" },
 		{ RULES(T("sourceRanges: {deny: ['::1']}") X("sourceRanges: {allow: [0.0.0.0/0, '::/64']}")), .message = "\"deny\" would not apply" },
 		{ RULES(T(BANNED) T("sourceRanges: {deny: [10.2.0.0/16]}")), .message = "\"deny\" would not apply" },
 		/* This list admits no address that the other one denies. */
@@ -91,7 +97,8 @@ static void a_narrower_rule_keeps_changes_or_lifts_each_entry(void **state UNUSE
 static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void **state UNUSED)
 {
 	static const struct example examples[] = {
-		{ RULES(X(ADMIN) ALL(USER)), .message = "add a last rule with match: \"GET /x\" and claims: {\"roles\":[\"admin\"]}" },
+		{ RULES(X(ADMIN) ALL(MFA)), .message = "add a last rule with match: \"GET /x\" and claims: {\"amr\":[\"mfa\"],\"roles\":[\"admin\"]}" },
+		{ RULES(X(ADMIN) ALL(USER)), .message = "\"roles\" would not apply" },
 		{ RULES(X(ADMIN) ALL("claims: {}")), .message = "\"roles\" would not apply" },
 		{ RULES(X(ADMIN) ALL("claims: {}") X(MFA)), .message = "\"roles\" would not apply, because spec.operations[1]" },
 		{ RULES(T(OFFICE) ALL(ANYWHERE)), .message = "\"allow\" would not apply" },
@@ -131,6 +138,10 @@ static void a_narrower_route_keeps_changes_or_lifts_each_entry(void **state UNUS
 		  "add sourceRanges: {\"deny\":[\"10.1.0.0/16\"],\"allow\":[\"10.0.0.0/8\"]} to this route, "
 		  "or make it an exception with sourceRanges: {allow: [\"10.0.0.0/8\"], deny: []}" },
 		{ RULES("") ROUTES(WIDE(BANNED) NARROW("sourceRanges: {allow: [10.0.0.0/8], deny: []}")), .message = "" },
+		{ RULES("") ROUTES(WIDE(BANNED) NARROW(OTHER_BAN)), .message = "add sourceRanges: {\"deny\":[\"10.1.0.0/16\",\"10.2.0.0/16\"]} to this route" },
+		{ RULES("") ROUTES(WIDE(BANNED) NARROW(OTHER_BAN ", backends: [{url: 'http://web'}]")), .message = "lacks the denied source ranges" },
+		{ RULES(ALL(BANNED)) ROUTES(WIDE(OTHER_BAN)), .message = "\"deny\" would not apply" },
+		{ RULES(BELOW(OTHER_BAN)) ROUTES(WIDE(BANNED) NARROW("sourceRanges: {deny: []}")), .message = "" },
 		{ RULES("") ROUTES(WIDE(REQUEST("remove: [X-Admin]")) NARROW(REQUEST("remove: [Cookie]"))), .message =
 		  "add headers: {request: {\"remove\":[\"X-Admin\",\"Cookie\"]}} to this route" },
 		{ RULES(BELOW(REQUEST("remove: [Cookie]"))) ROUTES(WIDE(REQUEST("remove: [X-Admin]")) NARROW(REQUEST(""))), .message = "" },
@@ -183,12 +194,128 @@ static void a_declared_client_certificate_must_be_verified(void **state UNUSED)
 }
 /* clang-format on */
 
+/* Returns paths in which /y has the tags t and u, and each tag has that many further operations. */
+static const char *tagged_paths(struct arena *a, int n_of_t, int n_of_u)
+{
+	const char *paths = "/y: {get: {tags: [t, u]}}, /open: {get: {}}";
+
+	for (int i = 0; i < n_of_t + n_of_u; i++)
+		paths = arena_printf(
+			a, "%s, /p%d: {get: {tags: [%s]}}", paths, i, i < n_of_t ? "t" : "u");
+	return paths;
+}
+
+/* Fails unless an edit is refused exactly if an accepted revision refuses GET /y, and no other
+ * operation. Returns whether they are refused. */
+static bool overlap_is_refused(struct arena *a, const char *paths, const char *rules)
+{
+	struct toolkit_inputs in =
+		inputs_of(a, SCHEMES, paths, arena_printf(a, RULES("%s"), rules));
+	const bool is_refused = !toolkit_compile(a, &in, &(struct toolkit_diagnostics){ 0 });
+
+	in.is_accepted_revision = true;
+	const struct contract *c = toolkit_compile(a, &in, &(struct toolkit_diagnostics){ 0 });
+
+	assert_non_null(c);
+	for (const struct contract_path *p = c->apis->paths; p < c->apis->paths + c->apis->n_paths;
+		p++)
+		if (p->n_operations > 0)
+			assert_int_equal(
+				p->operations->is_refused, is_refused && str_eq(p->template, "/y"));
+	return is_refused;
+}
+
+static void an_overlapping_rule_takes_no_guard_whatever_the_sizes_of_the_tags(void **state)
+{
+	static const struct {
+		const char *first;
+		const char *second;
+		bool is_refused;
+	} pairs[] = {
+		{ "scopes: [admin]", "scopes: [users]", true },
+		{ "scopes: [admin]", "scopes: []", true },
+		{ "scopes: [admin, users]", "scopes: [users]", true },
+		{ "hidden: true", "hidden: false", true },
+		{ "respond: {status: 410}", "respond: {}", true },
+		{ "respond: {status: 410}", "respond: {status: 200}", true },
+		{ "scopes: [admin]", "scopes: [admin]", false },
+		{ "scopes: [admin]", "scopes: [users, admin]", false },
+		{ "scopes: []", "scopes: [users]", false },
+		{ "scopes: [admin]", "scopes: [users], hidden: true", false },
+		{ "hidden: false", "hidden: true", false },
+		{ "respond: {}", "respond: {status: 410}", false },
+		{ "respond: {status: 410}", "respond: {status: 410}", false },
+	};
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(pairs); i++)
+		for (int sizes = 0; sizes < 4; sizes++) {
+			const char *paths = tagged_paths(a, 1 + sizes % 2, 1 + sizes / 2);
+			const char *first = pairs[i].first, *second = pairs[i].second;
+			const char *both = arena_printf(a, T("%s") U("%s"), first, second);
+
+			if (overlap_is_refused(a, paths, both) != pairs[i].is_refused)
+				fail_msg("%s with %s", both, paths);
+			assert_false(overlap_is_refused(
+				a, paths, arena_printf(a, "%s" Y("%s"), both, first)));
+			assert_false(overlap_is_refused(
+				a, paths, arena_printf(a, "%s" Y("%s"), both, second)));
+		}
+}
+
+static void a_prefix_can_overlap_a_tag_or_another_prefix(void **state)
+{
+	static const char *const rules[] = {
+		T("scopes: [admin]") "{match: /y/*, scopes: []}",
+		"{match: /y/*, hidden: true}, " T("hidden: false"),
+		"{match: /y/*, scopes: [admin]}, " T("scopes: [users]") U("scopes: [users]"),
+	};
+	static const char paths[] = "/y: {get: {tags: [t, u]}}, /y/a: {get: {}}, /y/b: {get: {}}, "
+				    "/v: {get: {tags: [t]}}, /w: {get: {tags: [t, u]}}";
+
+	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
+		assert_true(overlap_is_refused(*state, paths, rules[i]));
+	examples_check(
+		&(struct example){
+			RULES("{match: /a/*, scopes: [admin]}, {match: '/{p}/b/*', scopes: []}"),
+			.message = "\"admin\" would not apply" },
+		1, "/a/b/c: {get: {}}, /a/b/d: {get: {}}, /a/z: {get: {}}, /z/b/c: {get: {}}");
+}
+
+static void conflicting_values_are_both_named_and_none_is_advised(void **state)
+{
+	static const char *const cases[][3] = {
+		{ RULES(T(USER) U(ADMIN)), "[\"user\"]", "[\"admin\"]" },
+		{ RULES(T(ADMIN) U(USER) Y(MFA)), "[\"user\"]", "[\"admin\"]" },
+		{ RULES(T("claims: {roles: [user, admin], amr: [mfa]}") U(ADMIN)),
+			"[\"user\",\"admin\"]", "[\"admin\"]" },
+		{ RULES(T("scopes: [users]") U("scopes: [admin]")), "[\"users\"]", "[\"admin\"]" },
+		{ RULES(T(OFFICE) U("sourceRanges: {allow: [192.0.2.0/24]}")), "10.0.0.0/8",
+			"192.0.2.0/24" },
+		{ RULES(T("hidden: true") U("hidden: false")), "true", "false" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct toolkit_inputs in = inputs_of(*state, SCHEMES, PATHS, cases[i][0]);
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_null(toolkit_compile(*state, &in, &found));
+		vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+			if (!strstr(d->message, cases[i][1]) || !strstr(d->message, cases[i][2]) ||
+				!str_ends(d->message, "a last rule that has match: \"GET /y\""))
+				fail_msg("%s: %s", cases[i][0], d->message);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_narrower_rule_keeps_changes_or_lifts_each_entry),
 		cmocka_unit_test(a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry),
 		cmocka_unit_test(a_narrower_route_keeps_changes_or_lifts_each_entry),
+		WITH_ARENA(an_overlapping_rule_takes_no_guard_whatever_the_sizes_of_the_tags),
+		WITH_ARENA(a_prefix_can_overlap_a_tag_or_another_prefix),
+		WITH_ARENA(conflicting_values_are_both_named_and_none_is_advised),
 		cmocka_unit_test(a_backend_path_keeps_or_lifts_scopes_and_claims),
 		cmocka_unit_test(a_declared_client_certificate_must_be_verified),
 	};
