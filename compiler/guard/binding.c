@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "compiler/guard/rules.h"
 #include "compiler/guard/security_order.h"
 #include "compiler/policy/attached.h"
 #include "compiler/setting/security.h"
@@ -30,7 +31,8 @@ struct binder {
 	const struct toolkit_inputs *in;
 	struct vec uses; /* struct use * */
 	struct map uses_by_name;
-	uint32_t bound; /* the API's Securities that any of them binds */
+	const struct json *general; /* the last list for the whole API that an operation had */
+	uint32_t bound;		    /* its Securities that any of the schemes binds */
 	size_t steps;
 };
 
@@ -56,6 +58,7 @@ struct draft {
 	struct binder *binder;
 	const struct model_operation *op;
 	const struct model_security *listed;
+	bool is_general;    /* see securities_are_general */
 	struct vec entries; /* struct entry * */
 	struct vec names;   /* struct model_name *: the alternatives */
 	struct vec texts;   /* const char *: see alternative_text */
@@ -362,7 +365,7 @@ static uint32_t securities_restricted(const struct draft *d)
 		if (e->is_whole && e->slots.n > 1)
 			combined |= entry_securities(e);
 	}
-	if (d->op->securities)
+	if (!d->is_general)
 		return combined;
 	/* With {}, the document admits everybody. An operation with scopes refuses issued keys. */
 	if (!in_entries || d->op->declared_security->has_empty_entry ||
@@ -423,12 +426,23 @@ static void unassigned_keys_refuse(struct model *m, const struct model_operation
 	operation_refuse(m, op);
 }
 
+static void general_list_bind(struct binder *b, const struct model_security *listed)
+{
+	b->general = listed->place.at;
+	b->bound = 0;
+	vec_foreach (const struct use *, use, &b->uses)
+		b->bound |= scheme_bind(b->m->reader.a, b, listed, use->scheme).securities;
+}
+
 static void operation_bind(struct binder *b, struct model_operation *op)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct draft d = { a, b, op, .listed = model_securities(b->m, op) };
+	struct draft d = { a, b, op, .listed = model_securities(b->m, op),
+		.is_general = securities_are_general(b->m, op) };
 	size_t number = 0;
 
+	if (d.is_general && d.listed->place.at != b->general)
+		general_list_bind(b, d.listed);
 	vec_foreach (const struct model_name *, n, &op->declared_security->names)
 		if (n->entry != number) {
 			number = n->entry;
@@ -437,16 +451,16 @@ static void operation_bind(struct binder *b, struct model_operation *op)
 	const uint32_t restricted = securities_restricted(&d);
 
 	vec_foreach (const struct entry *, e, &d.entries) {
-		if (e->has_unassigned_keys && !op->securities)
+		if (e->has_unassigned_keys && d.is_general)
 			unassigned_keys_refuse(b->m, op);
-		if (entry_securities(e) & restricted && (e->is_whole || !op->securities))
+		if (entry_securities(e) & restricted && (e->is_whole || d.is_general))
 			entry_add(&d, e);
 	}
 	if (!restricted || unrestricted_add(&d, restricted))
 		return;
 	names_replace(&b->m->reader, op->security, &d.names);
 	vec_foreach (const struct model_name *, n, &d.listed->names)
-		if (!op->securities && security_find(b->in, n->name))
+		if (d.is_general && security_find(b->in, n->name))
 			op->security->unbound |= (uint16_t)(restricted & ~b->bound & 1U << n_i);
 }
 
@@ -476,10 +490,6 @@ void bindings_apply(struct model *m, const struct toolkit_inputs *in)
 		uses_collect(&b, &p->operations);
 		uses_collect(&b, &p->hidden_operations);
 	}
-	vec_foreach (const struct use *, use, &b.uses)
-		if (m->securities)
-			b.bound |=
-				scheme_bind(m->reader.a, &b, m->securities, use->scheme).securities;
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (struct model_operation *, op, &p->operations)
 			if (model_checks_credentials(op) && model_securities(m, op) &&
@@ -503,23 +513,28 @@ static bool security_is_accepted(const struct vec *models, const char *name)
 	return false;
 }
 
-static uint32_t unbound_collect(const struct model *m)
+/* Returns the unbound Securities that some operation keeps out. *ret_listed gets their list. */
+static uint32_t unbound_collect(const struct model *m, const struct model_security **ret_listed)
 {
 	uint32_t unbound = 0;
 
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			unbound |= op->security ? op->security->unbound : 0;
+			if (op->security && op->security->unbound) {
+				unbound |= op->security->unbound;
+				*ret_listed = model_securities(m, op);
+			}
 	return unbound;
 }
 
 void bindings_check(const struct vec *models)
 {
 	vec_foreach (struct model *, m, models) {
-		const uint32_t unbound = unbound_collect(m);
+		const struct model_security *listed = NULL;
+		const uint32_t unbound = unbound_collect(m, &listed);
 
-		for (size_t i = 0; unbound && i < m->securities->names.n; i++) {
-			const struct model_name *n = m->securities->names.at[i];
+		for (size_t i = 0; listed && i < listed->names.n; i++) {
+			const struct model_name *n = listed->names.at[i];
 
 			/* A policy must not make an API invalid. */
 			if (!n->is_of_policy && unbound & 1U << i &&
@@ -527,7 +542,7 @@ void bindings_check(const struct vec *models)
 				reader_refuse_edit(&m->reader, "SecurityNotUsable", n->place,
 					"the gateway refuses its callers",
 					"\"%s\" would work at no operation, because no scheme of the document names it, and each operation is reserved for other Securities; "
-					"list it in the security of a rule, or remove it",
+					"list it in the security of a rule for one operation, or remove it",
 					n->name);
 		}
 	}

@@ -2,8 +2,8 @@
  *
  * A scheme "binds" the listed Security of its name, or else those of its type. An operation then
  * requires the bound schemes of its entries. A Security that no scheme binds is accepted
- * wherever all bound ones are. A rule's list is bound only where it has a whole combination of
- * schemes. */
+ * wherever all bound ones are. The list of a rule for "*" is bound like the API's. That of another
+ * rule is bound only where it has a whole combination of schemes. */
 #ifndef COMPILER_GUARD_BINDING_H
 #define COMPILER_GUARD_BINDING_H
 

@@ -83,9 +83,10 @@ static bool field_is_own(const struct guard_pair *pair, const char *field, const
 	const struct model_rule *rule = guard_find_rule(lax, field, member);
 
 	/* An operation's own schemes choose among the API's Securities, as a rule would. */
-	if (str_eq(field, "security") && pair->lax_model->securities && !lax->securities &&
+	if (str_eq(field, "security") && securities_are_general(pair->lax_model, lax) &&
 		json_get(lax->place.at, "security") && pair->strict->route &&
-		!pair->strict->securities)
+		(!pair->strict->securities ||
+			securities_are_general(pair->strict_model, pair->strict)))
 		return true;
 	/* Some rules beat a route's value or join it, but the route has still stated it. */
 	if (lax->route && rule_states(&lax->route->rule, field, member))

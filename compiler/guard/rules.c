@@ -23,6 +23,13 @@ bool operation_is_in_maintenance(const struct model_operation *op)
 	return op->contract.fixed_response && rule && rule->is_for_all;
 }
 
+bool securities_are_general(const struct model *m, const struct model_operation *op)
+{
+	const struct model_rule *rule = guard_find_rule(op, "security", NULL);
+
+	return op->securities ? rule && rule->is_for_all : m->securities != NULL;
+}
+
 bool rule_decides_entry(struct arena *a, const struct model_operation *op,
 	const struct model_rule *rule, const struct guard *g, const char *name)
 {

@@ -13,6 +13,10 @@ const struct model_rule *guard_find_rule(
  * maintenance, after which the other settings apply again. */
 bool operation_is_in_maintenance(const struct model_operation *op);
 
+/* Returns whether the operation has the Securities that spec.security or a rule for "*" lists for
+ * the whole API, and not a list of its own. */
+bool securities_are_general(const struct model *m, const struct model_operation *op);
+
 /* Returns whether a rule of the operation changes or lifts the guard's entry on purpose. */
 bool rule_decides_entry(struct arena *a, const struct model_operation *op,
 	const struct model_rule *rule, const struct guard *g, const char *name);

@@ -154,6 +154,31 @@ static void a_rule_keeps_only_a_combination_that_it_lists_whole(void **state UNU
 	assert_accepted(cases, ARRAY_LEN(cases));
 }
 
+static void a_rule_for_all_is_bound_like_the_list_of_the_api(void **state UNUSED)
+{
+	static const char *const entries[] = { "", "Key: []", "Token: []", "OAuth: [a], Key: []",
+		"Basic: []", "staff: []", "{Key: [], Token: [a]}", "{Key: [], Sig: []}", "{}" };
+	static const char *const lists[] = { "[users]", "[users, jobs]", "[jobs, hooks]",
+		"[users, staff, issued]", "[users, jobs, partner]" };
+	const size_t n = ARRAY_LEN(entries);
+
+	for (size_t i = 0; i < n * n * ARRAY_LEN(lists); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *paths =
+			arena_printf(a, X_AND_Y("%s", "%s"), entries[i % n], entries[i / n % n]);
+		const char *list = arena_printf(a, "security: %s", lists[i / n / n]);
+		const char *of_api = accepted(a, paths, list);
+		const char *of_rule =
+			accepted(a, paths, arena_printf(a, "operations: [{match: '*', %s}]", list));
+
+		/* An error names the place of the list. */
+		if (!str_ends(
+			    of_rule, strstr(of_api, "security[") ? strchr(of_api, '[') : of_api) ||
+			(!strstr(of_api, ": ") && !str_eq(of_rule, of_api)))
+			fail_msg("%s with %s: expected %s, got %s", paths, list, of_api, of_rule);
+	}
+}
+
 static void credentials_that_cannot_be_required_together_are_refused(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -217,13 +242,17 @@ static void a_lost_binding_is_a_lost_guard(void **state UNUSED)
 static void an_operation_may_choose_other_securities_than_its_route(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct toolkit_inputs in =
-		inputs(a, "/x: {get: {security: [Key: []]}}}, security: [Token: []], x-end: {",
-			BOTH "routes: [{path: /*, undocumented: true}]");
-	struct toolkit_diagnostics found = { 0 };
+	static const char *const lists[] = { BOTH, "operations: [{match: '*', " BOTH "}], " };
 
-	assert_non_null(toolkit_compile(a, &in, &found));
-	assert_reported(a, &found, "a route", "");
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
+		const struct toolkit_inputs in = inputs(a,
+			"/x: {get: {security: [Key: []]}}}, security: [Token: []], x-end: {",
+			arena_printf(a, "%sroutes: [{path: /*, undocumented: true}]", lists[i]));
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_non_null(toolkit_compile(a, &in, &found));
+		assert_reported(a, &found, lists[i], "");
+	}
 }
 
 #define ALL_OPEN "{match: '*', open: true}"
@@ -296,6 +325,7 @@ int main(void)
 			an_operation_that_keeps_a_bound_security_out_keeps_unbound_ones_out),
 		cmocka_unit_test(no_binding_lets_a_token_or_an_issued_key_skip_scopes),
 		cmocka_unit_test(a_rule_keeps_only_a_combination_that_it_lists_whole),
+		cmocka_unit_test(a_rule_for_all_is_bound_like_the_list_of_the_api),
 		cmocka_unit_test(credentials_that_cannot_be_required_together_are_refused),
 		cmocka_unit_test(a_single_security_for_tokens_is_never_locked_out),
 		cmocka_unit_test(a_lost_binding_is_a_lost_guard),
