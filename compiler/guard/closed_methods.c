@@ -3,17 +3,16 @@
 #include <string.h>
 
 #include "compiler/guard/fall.h"
+#include "compiler/guard/rules.h"
 #include "compiler/openapi/template.h"
 #include "compiler/setting/backend_path.h"
 #include "gateway/core/http/route.h"
-#include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
 	MAX_SETTINGS_BYTES = 300,
-	FIRST_ERROR_STATUS = 400,
 };
 
 /* Returns the next wider route that has the method for all calls of `narrow`, or NULL. `others` are
@@ -129,8 +128,7 @@ static void path_check(
 static bool path_serves_calls(const struct model_path *p)
 {
 	vec_foreach (const struct model_operation *, op, &p->operations)
-		if (!op->contract.fixed_response ||
-			op->contract.fixed_response->status < FIRST_ERROR_STATUS)
+		if (!operation_keeps_callers_out(op))
 			return true;
 	return false;
 }

@@ -1,6 +1,7 @@
 #include "compiler/guard/fall.h"
 
 #include "compiler/guard/pair.h"
+#include "compiler/guard/rules.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "gateway/core/http/route.h"
@@ -61,8 +62,10 @@ bool call_may_fall(
 	if (route_claims_options(wide, narrow))
 		return true;
 	vec_foreach (const struct model_operation *, op, &narrow->operations) {
+		const struct model_operation guards = operation_without_page(op);
+
 		if (op->is_carved ||
-			!pair_loses_access(&(struct guard_pair){ m, m, op, wide, NULL }))
+			!pair_loses_access(&(struct guard_pair){ m, m, &guards, wide, NULL }))
 			continue;
 		if (!op->route || !page_is_apart(m, wide, op))
 			return false;

@@ -1,8 +1,13 @@
 #include "compiler/guard/rules.h"
 
 #include "compiler/setting/setting.h"
+#include "gateway/core/mock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	FIRST_ERROR_STATUS = 400,
+};
 
 const struct model_rule *guard_find_rule(
 	const struct model_operation *op, const char *field, const char *member)
@@ -21,6 +26,22 @@ bool operation_is_in_maintenance(const struct model_operation *op)
 	const struct model_rule *rule = guard_find_rule(op, "respond", NULL);
 
 	return op->contract.fixed_response && rule && rule->is_for_all;
+}
+
+bool operation_keeps_callers_out(const struct model_operation *op)
+{
+	const struct contract_example *response = op->contract.fixed_response;
+
+	return op->is_hidden || (response && response->status >= FIRST_ERROR_STATUS);
+}
+
+struct model_operation operation_without_page(const struct model_operation *op)
+{
+	struct model_operation copy = *op;
+
+	if (!operation_keeps_callers_out(op))
+		copy.contract.fixed_response = NULL;
+	return copy;
 }
 
 bool securities_are_general(const struct model *m, const struct model_operation *op)

@@ -13,6 +13,13 @@ const struct model_rule *guard_find_rule(
  * maintenance, after which the other settings apply again. */
 bool operation_is_in_maintenance(const struct model_operation *op);
 
+/* Returns whether the operation is hidden or responds with an error. A redirect, or a page such as
+ * robots.txt, is not meant to keep callers out. */
+bool operation_keeps_callers_out(const struct model_operation *op);
+
+/* Returns a copy of the operation, without a fixed response that keeps no callers out. */
+struct model_operation operation_without_page(const struct model_operation *op);
+
 /* Returns whether the operation has the Securities that spec.security or a rule for "*" lists for
  * the whole API, and not a list of its own. */
 bool securities_are_general(const struct model *m, const struct model_operation *op);

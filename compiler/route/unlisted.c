@@ -1,6 +1,6 @@
 #include "compiler/route/unlisted.h"
 
-#include "compiler/guard/table.h"
+#include "compiler/guard/rules.h"
 #include "compiler/guard/wider.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/last_slash.h"
@@ -85,9 +85,10 @@ static void guarded_collect(struct search *s)
 static bool operation_is_stricter(
 	struct model *m, const struct model_operation *other, const struct model_operation *own)
 {
-	const struct guard_pair pair = { m, m, other, own, NULL };
+	const struct model_operation guards = operation_without_page(other);
+	const struct guard_pair pair = { m, m, &guards, own, NULL };
 
-	if (operation_is_closed(other) || other->contract.is_refused ||
+	if (operation_keeps_callers_out(other) || other->contract.is_refused ||
 		other->refused_templates.n > 0)
 		return true;
 	/* Routes often differ in their limits, but the checks of a document are its purpose. */

@@ -47,6 +47,11 @@ def other_methods_must_be_listed_beside_a_guard(world, _, is_member):
         ([route("/admin/*", **ELSEWHERE)], [], 200),
         ([route("/login", "POST", rateLimits=["three"], **OPEN)], [], 200),
         ([route("/a", "GET", respond={"status": 308, "headers": {"Location": "/a/"}}, **OPEN)], [], 200),
+        ([route("/.well-known/caldav/*", respond={"status": 301, "headers": {"Location": "/"}}, **OPEN)], [], 200),
+        ([route("/robots.txt", "GET", respond={"status": 200}, **OPEN)], [], 200),
+        ([route("/x", "GET", respond={"status": 308, "headers": {"Location": "/x/"}}, **OPEN)], [], 200),
+        ([route("/x", "GET", respond={"status": 400}, **OPEN)], [], 405),
+        ([route("/admin/*", respond={"status": 200})], [], 405),
     ):
         edit(ALL, *routes, operations=rules)
         assert call(gateway, "/x", {"Destination": "/admin/x"}, "MOVE").status == status, (routes, rules)

@@ -34,7 +34,7 @@ static void the_note_has_the_methods_and_a_route_that_removes_it(void **state UN
 			"{path: \"/a/b/*\", methods: [GET], backendPath: \"/b/*\", open: true}" },
 		{ "{path: /*, open: true, " WEB "}, {path: /orders, methods: [POST]}",
 			"methods: [PUT, DELETE, PATCH], open: true, backends: [{\"url\":\"http://web\"}]}" },
-		{ "{path: /*}, {path: /old, methods: [GET], respond: {status: 301, headers: {Location: /new}}}",
+		{ "{path: /*}, {path: /old, methods: [GET], scopes: [a], respond: {status: 200}}",
 			"{path: \"/old\", methods: [POST, PUT, DELETE, PATCH]}" },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -58,6 +58,8 @@ static void a_route_that_closes_nothing_by_accident_gets_no_note(void **state UN
 		"{path: /api/*}, {path: /api/products/*, methods: [GET], open: true}",
 		"{path: /*, open: true}, {path: /old, methods: [GET], respond: {status: 410}}",
 		"{path: /*, open: true}, {path: /old, methods: [GET], hidden: true}",
+		"{path: /*}, {path: /old, methods: [GET], respond: {status: 301, headers: {Location: /new}}}",
+		"{path: /*}, {path: /robots.txt, methods: [GET], open: true, respond: {status: 200}}",
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 
