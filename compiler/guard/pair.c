@@ -2,9 +2,11 @@
 
 #include "compiler/guard/advice.h"
 #include "compiler/guard/rules.h"
+#include "compiler/openapi/backend_key.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/setting.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -46,6 +48,7 @@ enum {
 static const struct verdicts relations[] = {
 	[RELATION_NARROWER] = { "whose calls it takes", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, .warns = MINOR, .passes_headers = true },
 	[RELATION_ELSEWHERE] = { "whose calls it takes to another backend", LIFT_BY_OWN_FIELD, .refuses = AT_ANY_BACKEND },
+	[RELATION_BEYOND_OPEN] = { "which lies above its open route", LIFT_BY_OWN_FIELD, .refuses = GUARD_OF_CLAIM_HEADER },
 	[RELATION_SIBLING] = { TAKES_LONGER, LIFT_BY_OWN_FIELD, .refuses = ACCESS | TRUSTED_HEADERS },
 	[RELATION_WILDCARD] = { TAKES_LONGER, LIFT_BY_SINGLE_RULE, ACCESS | TRUSTED_HEADERS | GUARD_OF_HEADER | GUARD_OF_INPUT, GUARD_OF_RATE, .notes = ANY },
 	[RELATION_HEAD] = { "although a backend may serve both with one handler", LIFT_BY_OWN_FIELD, ACCESS | TRUSTED_HEADERS, MINOR, .notes = ANY, .passes_headers = true },
@@ -227,15 +230,38 @@ static bool guard_is_binding(
 	       (v->keeps_permissions && loss_is_of_permission(pair, g));
 }
 
+/* Returns whether `lax` is a route without callers' claims, from which trusted_headers.h withholds
+ * the headers that `strict` takes from claims. A policy that closes it must not change this. */
+static bool claim_headers_are_withheld(const struct guard_pair *pair)
+{
+	const struct model_operation *lax = pair->lax;
+
+	return lax->route && !security_is_required(pair->lax_model, lax) &&
+	       lax->contract.sign_in != SIGN_IN_REQUIRED && !lax->contract.identifies_callers &&
+	       pair->lax_model == pair->strict_model &&
+	       operations_share_backend(pair->lax_model, lax, pair->strict);
+}
+
+bool pair_omits_claim_header(const struct guard_pair *pair)
+{
+	const struct header_rules *rules = pair->strict->contract.traffic->request_headers;
+
+	return rules && rules->n_from_claims > 0 && claim_headers_are_withheld(pair) &&
+	       loss_next(pair, RELATION_NARROWER, GUARD_OF_CLAIM_HEADER, NULL);
+}
+
 const struct guard *pair_next_error(
 	const struct guard_pair *pair, enum relation relation, const struct guard *previous)
 {
 	const struct verdicts *v = &relations[relation];
 	const struct guard *g = previous;
 
-	while ((g = loss_next(pair, relation, v->refuses, g)))
+	while ((g = loss_next(pair, relation, v->refuses, g))) {
+		if (g->flags & GUARD_OF_CLAIM_HEADER && claim_headers_are_withheld(pair))
+			continue;
 		if (!v->needs_rule || guard_is_binding(pair, v, g))
 			return g;
+	}
 	return NULL;
 }
 

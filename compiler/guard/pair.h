@@ -11,6 +11,8 @@ enum relation {
 	/* ---- within one revision ---- */
 	RELATION_NARROWER,     /* `strict` would get the calls of `lax` if that were removed */
 	RELATION_ELSEWHERE,    /* the same, but the two share no backend */
+	RELATION_BEYOND_OPEN,  /* only open routes that omit a header from a claim lie between them
+				*/
 	RELATION_SIBLING,      /* a route has a wildcard in place of the other's last parameter */
 	RELATION_WILDCARD,     /* the same for a documented operation */
 	RELATION_HEAD,	       /* `lax` is the declared HEAD of a GET */
@@ -40,6 +42,10 @@ const struct guard *pair_next_error(
 /* Reports a result of pair_next_error for two revisions. Returns whether `lost` is NULL. */
 bool pair_refuse_change(const struct guard_pair *pair, enum relation relation,
 	const struct guard *lost, struct reader *report);
+
+/* Returns whether `lax` is an open route that may omit a header which `strict` takes from a claim,
+ * and has not lifted it. */
+bool pair_omits_claim_header(const struct guard_pair *pair);
 
 /* Returns whether `lax` admits a caller whom `strict` refuses, even on purpose. The gateway then
  * lets no call that is meant for `strict` go to `lax`. */

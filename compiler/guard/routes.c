@@ -71,9 +71,10 @@ static void wider_judge(struct model *m, const struct wider_pair *pair)
 	/* The author has said that a document and its route belong together. */
 	const bool has_same_backend =
 		!pair->narrow->route || operations_share_backend(m, pair->narrow, pair->wide);
+	const enum relation relation = has_same_backend ? RELATION_NARROWER : RELATION_ELSEWHERE;
 
 	pair_judge(&(struct guard_pair){ m, m, pair->wide, pair->narrow, NULL },
-		has_same_backend ? RELATION_NARROWER : RELATION_ELSEWHERE);
+		pair->is_beyond_open ? RELATION_BEYOND_OPEN : relation);
 }
 
 static void wider_pairs_check(struct model *m, const struct path_index *index)

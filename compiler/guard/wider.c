@@ -1,6 +1,7 @@
 #include "compiler/guard/wider.h"
 
 #include "compiler/guard/advice.h"
+#include "compiler/guard/pair.h"
 #include "compiler/guard/rules.h"
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
@@ -12,7 +13,7 @@
 #include "lib/json/json.h"
 
 struct search {
-	const struct model *m;
+	struct model *m;
 	const struct path_index *index;
 	struct vec pairs;
 };
@@ -83,6 +84,11 @@ static bool pair_is_intercepted(const struct search *s, const struct indexed_pat
 		pair->is_next = false;
 		if (!path_stands_in(s, third, op, narrow, wide))
 			continue;
+		if (pair_omits_claim_header(
+			    &(struct guard_pair){ s->m, s->m, pair->wide, op, NULL })) {
+			pair->is_beyond_open = true;
+			continue;
+		}
 		if (route_template_precedes(narrow->template, third->template) &&
 			operations_share_backend(s->m, op, pair->narrow) &&
 			operations_share_backend(s->m, op, pair->wide))
@@ -120,7 +126,7 @@ static void operation_add(struct search *s, const struct indexed_path *own,
 	}
 }
 
-struct vec wider_pairs(const struct model *m, const struct path_index *index)
+struct vec wider_pairs(struct model *m, const struct path_index *index)
 {
 	struct search s = { m, .index = index };
 

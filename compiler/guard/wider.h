@@ -14,10 +14,11 @@ struct wider_pair {
 	/* A path of another backend lies between them, whose exceptions say nothing about this one.
 	 */
 	bool needs_same_backend;
+	bool is_beyond_open; /* see RELATION_BEYOND_OPEN */
 };
 
 /* Returns a struct wider_pair * for each method of a route and each of those wider paths. */
-struct vec wider_pairs(const struct model *m, const struct path_index *index);
+struct vec wider_pairs(struct model *m, const struct path_index *index);
 
 /* Warns if the narrower one omits the `backends` or `backendPath` of the next wider route. */
 void wider_check_target(struct model *m, const struct wider_pair *pair);

@@ -5,26 +5,30 @@ import json
 import pytest
 
 from support.authorization import Service
-from support.calls import call
+from support.backend import Backend
+from support.calls import bearer, call
 from support.route_lists import STUB
 from support.routed import PROTOCOLS, received, serve
 from support.shared import DEDICATED_AND_MEMBER
+from support.traffic import url
 from support.world import running
 
 ALL = {"path": "/*", "open": True}
 AUTH_REQUEST = {"X-Auth-Request-User", "X-Auth-Request-Groups", "X-Auth-Request-Anything", "X_Auth_Request.Email"}
 REMOTE = {"Remote-User", "Remote-Groups", "Remote-Name", "Remote_Email"}
-IDENTITY = AUTH_REQUEST | REMOTE | {f"X-Forwarded-{name}" for name in ("User", "Email", "Groups", "Client-Cert")}
+FORWARDED = {f"X-Forwarded-{name}" for name in ("User", "Email", "Groups", "Preferred-Username")}
+IDENTITY = AUTH_REQUEST | REMOTE | FORWARDED | {"X-Forwarded-Client-Cert"}
 IDENTITY |= {f"ssl-client-{name}" for name in ("verify", "subject-dn", "issuer-dn", "cert")}
 OTHERS = {"X-Forwarded-Message", "X-Auth-Requested", "Remote-Id"}
 
 
-def arriving(gateway, path="/x"):
+def arriving(gateway, path="/x", *options):
     """Sends all of these headers with each protocol, and returns those that reach the backend."""
     sent = IDENTITY | OTHERS
+    options += tuple(f"-H{name}: forged" for name in sent)
     first, second = (
         {name for name in sent if "forged" in headers.get_all(name, [])}
-        for headers in (received(gateway, p, path, *(f"-H{name}: forged" for name in sent)) for p in PROTOCOLS)
+        for headers in (received(gateway, p, path, *options) for p in PROTOCOLS)
     )
     assert first == second
     return first
@@ -45,7 +49,7 @@ def without_a_trusted_proxy_only_the_gateway_sets_identity_headers(world, _, is_
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
-def behind_a_trusted_proxy_only_the_families_of_a_service_are_removed(world, _, is_member):
+def behind_a_trusted_proxy_only_the_families_of_a_service_or_of_claims_are_removed(world, _, is_member):
     gateway, edit = serve(world, is_member, GATEWAY_TRUSTED_PROXIES="1")
     edit(ALL)
     assert arriving(gateway) == IDENTITY | OTHERS
@@ -59,6 +63,18 @@ def behind_a_trusted_proxy_only_the_families_of_a_service_are_removed(world, _, 
         own = forward | {"url": forward["url"] + "/own", "responseHeaders": ["Remote-User"]}
         edit(ALL, authorization=own, apiPolicies=[policy])
         assert arriving(gateway) == (IDENTITY | OTHERS) - AUTH_REQUEST - REMOTE
+    with running(Backend()) as other:
+        token = "-HAuthorization: " + bearer(world, "login", aud="staff", sub="ann")["Authorization"]
+        from_claims = {"remote-user": "sub", "X-Forwarded-Email": "email"}
+        edit(
+            {"path": "/app/*", "headers": {"request": {"fromClaims": from_claims}}},
+            {"path": "/app/static/*", "open": True},
+            {"path": "/other/*", "open": True, "backends": [{"url": url(other.port)}]},
+        )
+        for path in "/app/x", "/app/static/x":
+            assert arriving(gateway, path, token) == (IDENTITY | OTHERS) - REMOTE - FORWARDED, path
+        assert received(gateway, "--http2", "/app/x", token).get_all("Remote-User") == ["ann"]
+        assert arriving(gateway, "/other/x") == IDENTITY | OTHERS
     return gateway
 
 

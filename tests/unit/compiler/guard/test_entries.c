@@ -153,6 +153,30 @@ static void a_narrower_route_keeps_changes_or_lifts_each_entry(void **state UNUS
 	examples_check(examples, ARRAY_LEN(examples), NULL);
 }
 
+static void an_open_route_need_not_repeat_a_header_from_a_claim(void **state)
+{
+#define FROM_SUB REQUEST("fromClaims: {X-User: sub}")
+#define BESIDE_CLAIM(routes) RULES("") ROUTES(WIDE(FROM_SUB) routes)
+#define LACKS_USER "lacks the rule for the request header \"X-User\" of the route /a/*"
+	static const struct example examples[] = {
+		{ BESIDE_CLAIM(NARROW("open: true")), .message = "" },
+		{ BESIDE_CLAIM(NARROW("open: true") "{path: /a/b/c/*, open: true}"), .message = "" },
+		{ BESIDE_CLAIM(NARROW("open: false")), .message = LACKS_USER },
+		{ BESIDE_CLAIM(NARROW("open: true, identifyCallers: true")), .message = LACKS_USER },
+		{ BESIDE_CLAIM(NARROW("open: true, backends: [{url: 'http://web'}]")), .message = LACKS_USER },
+		{ RULES("") ROUTES(WIDE(REQUEST("remove: [X-User]")) NARROW("open: true")), .message = LACKS_USER },
+		/* The open route has not lifted the header for those below it. */
+		{ BESIDE_CLAIM(NARROW("open: true") "{path: /a/b/c/*}"), .message = "spec.routes[2]: " LACKS_USER },
+		{ BESIDE_CLAIM(NARROW("open: true") "{path: /a/b/c/*, " FROM_SUB "}"), .message = "" },
+		{ BESIDE_CLAIM(NARROW("open: true, " REQUEST("")) "{path: /a/b/c/*}"), .message = "" },
+	};
+	const struct toolkit_inputs closed_by_policy = inputs_of(*state, SCHEMES, NULL,
+		BESIDE_CLAIM(NARROW("open: true")) ", apiPolicies: [{name: p, openOperations: [GET /z]}]");
+
+	examples_check(examples, ARRAY_LEN(examples), NULL);
+	assert_non_null(toolkit_compile(*state, &closed_by_policy, &(struct toolkit_diagnostics){ 0 }));
+}
+
 static void a_backend_path_keeps_or_lifts_scopes_and_claims(void **state UNUSED)
 {
 #define SCOPED(x) "/x: {get: {" x "}}, /y: {get: {security: [users: [hr]]}}"
@@ -316,6 +340,7 @@ int main(void)
 		WITH_ARENA(an_overlapping_rule_takes_no_guard_whatever_the_sizes_of_the_tags),
 		WITH_ARENA(a_prefix_can_overlap_a_tag_or_another_prefix),
 		WITH_ARENA(conflicting_values_are_both_named_and_none_is_advised),
+		WITH_ARENA(an_open_route_need_not_repeat_a_header_from_a_claim),
 		cmocka_unit_test(a_backend_path_keeps_or_lifts_scopes_and_claims),
 		cmocka_unit_test(a_declared_client_certificate_must_be_verified),
 	};
