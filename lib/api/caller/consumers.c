@@ -217,6 +217,29 @@ static struct consumers consumers_all_invalid(struct arena *a, const struct json
 	return ret;
 }
 
+/* Adds a single warning for all consumers, because many would crowd errors out of the findings. */
+static void ambiguous_expiries_warn(struct findings *f, const struct json *written)
+{
+	const char *first = NULL, *path = NULL;
+	size_t i = 0, n = 0;
+
+	json_foreach (v, written) {
+		const char *expires = json_get_str(v, "expires");
+
+		if (expires && expiry_is_ambiguous(expires) && n++ == 0) {
+			first = expires;
+			path = arena_printf(f->arena, "spec.consumers[%zu].expires", i);
+		}
+		i++;
+	}
+	if (first)
+		finding_add(f, FINDING_ADJUSTED, path,
+			"is \"%s\", as kustomize rewrites a date without quotes, so the keys end when that day begins; "
+			"write \"%.10s\" in quotes to include the day, or else the date before it%s",
+			first, first,
+			n > 1 ? arena_printf(f->arena, " (and %zu more like it)", n - 1) : "");
+}
+
 struct consumers consumers_decode(struct findings *f, const struct json *spec)
 {
 	const struct json *written = json_get(spec, "consumers");
@@ -242,6 +265,7 @@ struct consumers consumers_decode(struct findings *f, const struct json *spec)
 		d.path = arena_printf(f->arena, "spec.consumers[%zu]", i++);
 		entry_decode(&d, v, &ret);
 	}
+	ambiguous_expiries_warn(f, written);
 	bytes = strlen(json_text(f->arena, ret.valid));
 	if (bytes <= CONSUMERS_MAX_BYTES)
 		return ret;

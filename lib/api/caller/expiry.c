@@ -33,6 +33,18 @@ bool expiry_parse(struct arena *a, const char *text, int64_t *ret_s)
 	return rest && !*rest;
 }
 
+bool expiry_is_date(const char *text)
+{
+	int64_t ignored_s;
+
+	return strlen(text) == DATE_LENGTH && clock_parse(text, &ignored_s);
+}
+
+bool expiry_is_ambiguous(const char *text)
+{
+	return strlen(text) > DATE_LENGTH && strcmp(text + DATE_LENGTH, "T00:00:00Z") == 0;
+}
+
 int64_t expiry_of(const struct json *consumer)
 {
 	return json_get_int(json_get(consumer, "claims"), EXPIRY_CLAIM, INT64_MAX);

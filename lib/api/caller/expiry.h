@@ -18,6 +18,12 @@ struct json;
 /* Parses a time (RFC 3339), or a date, which ends at the next midnight in UTC. */
 bool expiry_parse(struct arena *a, const char *text, int64_t *ret_s) MUST_CHECK;
 
+bool expiry_is_date(const char *text);
+
+/* Returns whether the time is spelt as kustomize rewrites a date without quotes. That time is the
+ * start of the day, whereas the date includes the day. */
+bool expiry_is_ambiguous(const char *text);
+
 /* Returns when the keys of a decoded consumer expire, or INT64_MAX if they never do. */
 int64_t expiry_of(const struct json *consumer);
 

@@ -160,6 +160,35 @@ static void only_the_audience_of_a_sign_in_exempts_an_entry_for_google(void **st
 	}
 }
 
+static void an_expiry_in_the_spelling_of_kustomize_gets_a_warning_and_still_applies(void **state)
+{
+	const struct plan *p = reconciled(*state, EXPIRING("2999-12-31T00:00:00Z"), NULL);
+
+	assert_string_equal(test_condition(p, COND_READY), "True Ready");
+	assert_string_equal(test_condition(p, COND_UNUSED_FIELDS), "True FieldsIgnored");
+	assert_contains(plan_condition_get(p, COND_UNUSED_FIELDS)->message,
+		"spec.consumers[0].expires: is \"2999-12-31T00:00:00Z\"");
+	assert_contains(policy_after(*state, EXPIRING("2999-12-31T00:00:00Z"), NULL),
+		"\"#expires\":32503593600},\"keySha256\":[\"" HASH(1));
+	p = reconciled(*state, EXPIRING("2999-12-31T00:00:00+00:00"), NULL);
+	assert_string_equal(test_condition(p, COND_UNUSED_FIELDS), "");
+}
+
+static void many_ambiguous_expiries_hide_no_mistake(void **state)
+{
+	const char *list = "";
+
+	for (int i = 0; i < 100; i++)
+		list = arena_printf(*state,
+			"%s{name: c%d, keySha256: [a%063d], expires: '2999-12-31T00:00:00Z'}, ",
+			list, i, i);
+	const struct plan *p = reconciled(*state,
+		arena_printf(*state, "type: apiKey, consumers: [%s {name: last}]", list), NULL);
+
+	assert_contains(plan_condition_get(p, COND_ACCEPTED)->message, "spec.consumers[100]");
+	assert_contains(plan_condition_get(p, COND_UNUSED_FIELDS)->message, "99 more");
+}
+
 static void an_empty_list_of_consumers_accepts_no_other_key(void **state)
 {
 	assert_string_equal(policy_after(*state, "type: apiKey, consumers: []", NULL),
@@ -267,6 +296,8 @@ int main(void)
 		WITH_ARENA(
 			a_public_issuer_without_an_owner_is_reported_and_the_security_stays_ready),
 		WITH_ARENA(only_the_audience_of_a_sign_in_exempts_an_entry_for_google),
+		WITH_ARENA(an_expiry_in_the_spelling_of_kustomize_gets_a_warning_and_still_applies),
+		WITH_ARENA(many_ambiguous_expiries_hide_no_mistake),
 		WITH_ARENA(an_empty_list_of_consumers_accepts_no_other_key),
 		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
 		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),
