@@ -121,7 +121,7 @@ static struct json *configmap_add(
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s}}",
 		name, ns));
 
-	*m = (struct manifest){ file, object };
+	*m = (struct manifest){ file, .object = object };
 	vec_add(g->a, g->manifests, m);
 	map_set(g->a, &g->configmaps, manifest_key(g->a, ref_of(object)), m);
 	return object;

@@ -49,7 +49,7 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 		else if (file_is_overlay(a, file))
 			json_add_str(a, overlays, configmap_name_of(a, file->name));
 	*api = (struct manifest){ "",
-		json_format(a,
+		.object = json_format(a,
 			"{'apiVersion':%s,'kind':'API','metadata':{'name':'local'},"
 			"'spec':{'replicas':1,'definition':{'swaggerConfigmapNames':%j,'overlays':%j}}}",
 			kind_info(KIND_API)->api_version, names, overlays) };

@@ -1,6 +1,7 @@
 #include "cli/manifests/manifest.h"
 
 #include "cli/manifests/manifest_spec.h"
+#include "cli/manifests/quotes.h"
 #include "compiler/document/openapi.h"
 #include "compiler/openapi/reader.h"
 #include "compiler/openapi/spelling.h"
@@ -22,15 +23,16 @@ enum {
 	MAX_NAMES_BYTES = 4096, /* of the list of APIs in a message */
 };
 
-static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
+static void objects_add(struct arena *a, const char *file, const struct yaml_lines *lines,
+	const struct json *list, struct vec *to)
 {
 	json_foreach (object, list) {
 		struct manifest *m = arena_alloc(a, sizeof(*m));
 
-		*m = (struct manifest){ file, object };
+		*m = (struct manifest){ file, object, lines };
 		vec_add(a, to, m);
 		/* A List, as kubectl prints it, contains more objects. */
-		objects_add(a, file, json_get(object, "items"), to);
+		objects_add(a, file, lines, json_get(object, "items"), to);
 	}
 }
 
@@ -43,7 +45,8 @@ static bool list_has_object(const struct json *list)
 }
 
 /* Returns the YAML documents of a file, or reports its error and returns NULL. */
-static const struct json *file_parse(struct reader *r, struct toolkit_document *file)
+static const struct json *file_parse(
+	struct reader *r, struct toolkit_document *file, struct yaml_lines *lines)
 {
 	const struct json *all = NULL;
 	struct err err;
@@ -52,7 +55,7 @@ static const struct json *file_parse(struct reader *r, struct toolkit_document *
 	if (file->n == 0)
 		err_set(&err, ERR_INVALID, "the file is empty; write it again, or remove it");
 	else if (gzip_unpack(r->a, &file->text, &file->n, TOOLKIT_MAX_DOCUMENT_BYTES, &err))
-		all = yaml_parse_all(r->a, file->text, file->n, &err);
+		all = yaml_parse_all_with_lines(r->a, file->text, file->n, lines, &err);
 	if (!all)
 		syntax_error_report(r, err.msg);
 	return all;
@@ -65,10 +68,11 @@ struct vec manifests_parse(struct arena *a, const struct vec *files, struct vec 
 
 	vec_foreach (struct toolkit_document *, file, files) {
 		struct reader r = { .a = a, .diagnostics = ret, .document = file->name };
-		const struct json *all = file_parse(&r, file);
+		struct yaml_lines *lines = yaml_lines_new(a);
+		const struct json *all = file_parse(&r, file, lines);
 
 		if (list_has_object(all))
-			objects_add(a, file->name, all, manifests);
+			objects_add(a, file->name, lines, all, manifests);
 		else if (json_first(all) && openapi_parse(&r, file))
 			vec_add(a, &others, file);
 	}
@@ -343,6 +347,7 @@ void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_
 		if (kind == KIND_NONE)
 			continue;
 		spec_check(&r, manifest_place(a, m), kind, unknown);
+		quotes_check(&r, manifest_place(a, m), m->lines);
 		duplicate_check(&r, &index, m);
 		if (kind == KIND_SECURITY)
 			shared_keys_check(&r, &index, m);

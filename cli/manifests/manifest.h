@@ -13,6 +13,7 @@ struct api;
 struct manifest {
 	const char *file;
 	const struct json *object;
+	const struct yaml_lines *lines; /* NULL if the object was not read from a file */
 };
 
 /* Finds manifests by kind, namespace and name. */

@@ -79,7 +79,7 @@ void yaml_lines_add(struct yaml_lines *lines, const struct json *copy, const cha
 	lines_add(lines, (struct place){ .value = copy,
 				 .written = p ? p->written : NULL,
 				 .line = p ? p->line : 0,
-				 .source = (uint32_t)sources->n });
+				 .source = sources->n & INT32_MAX });
 }
 
 size_t yaml_line(const struct yaml_lines *lines, const struct json *v)
@@ -94,6 +94,13 @@ const char *yaml_written(const struct yaml_lines *lines, const struct json *v)
 	const struct place *p = place_find(lines, v);
 
 	return p ? p->written : NULL;
+}
+
+bool yaml_is_plain(const struct yaml_lines *lines, const struct json *v)
+{
+	const struct place *p = place_find(lines, v);
+
+	return p && p->is_plain;
 }
 
 const char *yaml_source(const struct yaml_lines *lines, const struct json *v)

@@ -15,6 +15,10 @@ size_t yaml_line(const struct yaml_lines *lines, const struct json *v);
  * NULL for any other value. It helps where people forget quotes: `version: 1.10`. */
 const char *yaml_written(const struct yaml_lines *lines, const struct json *v);
 
+/* Returns whether v is a scalar without quotes or a tag, which other programs may read as another
+ * type. */
+bool yaml_is_plain(const struct yaml_lines *lines, const struct json *v);
+
 /* These build the lines of a tree that is assembled from several texts. Add each copied value with
  * the name of its source, and then call yaml_lines_finish. The names and the arena of the originals
  * must outlive the lines. */

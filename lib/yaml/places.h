@@ -18,7 +18,9 @@ struct place {
 		const struct json *original; /* if line is 0, the value that an alias copied */
 	};
 	uint32_t line;
-	uint32_t source; /* an index into yaml_lines.sources, counted from 1; 0 if there is none */
+	/* An index into yaml_lines.sources, counted from 1, or 0 if there is none. */
+	uint32_t source : 31;
+	bool is_plain : 1; /* a scalar without quotes or a tag */
 };
 
 struct yaml_lines {

@@ -70,10 +70,10 @@ static bool next_event(struct reader *r, yaml_event_t *ret)
 	       syntax_explain(&r->parser, (struct span){ r->text, r->size }, r->err);
 }
 
-static void note(struct reader *r, const struct json *v, const yaml_mark_t *at, const char *written)
+static void note(struct reader *r, const yaml_mark_t *at, struct place p)
 {
-	lines_add(r->lines,
-		(struct place){ .value = v, .written = written, .line = (uint32_t)at->line + 1 });
+	p.line = (uint32_t)at->line + 1;
+	lines_add(r->lines, p);
 }
 
 /* ---- scalars ---- */
@@ -95,6 +95,7 @@ static struct json *scalar(struct reader *r, const yaml_event_t *e)
 {
 	const char *text = (const char *)e->data.scalar.value;
 	const char *tag = (const char *)e->data.scalar.tag;
+	const bool is_plain = !tag && e->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
 	struct json *v = NULL;
 
 	if (memchr(text, '\0', e->data.scalar.length)) {
@@ -107,13 +108,14 @@ static struct json *scalar(struct reader *r, const yaml_event_t *e)
 			refuse(r, &e->start_mark, ERR_INVALID, "the tag does not match its value");
 			return NULL;
 		}
-	} else if (!tag && e->data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
+	} else if (is_plain) {
 		v = scalar_resolve(r->arena, text);
 	}
-	if (v)
-		note(r, v, &e->start_mark, r->lines ? arena_dup(r->arena, text) : NULL);
-	else
-		note(r, v = json_string(r->arena, text), &e->start_mark, NULL);
+	const char *written = v && r->lines ? arena_dup(r->arena, text) : NULL;
+
+	if (!v)
+		v = json_string(r->arena, text);
+	note(r, &e->start_mark, (struct place){ v, .written = written, .is_plain = is_plain });
 	return v;
 }
 
@@ -322,7 +324,7 @@ static struct json *collection(struct reader *r, const yaml_event_t *e, int dept
 	}
 	v = is_map ? mapping(r, depth + 1) : sequence(r, depth + 1);
 	if (v)
-		note(r, v, &e->start_mark, NULL);
+		note(r, &e->start_mark, (struct place){ .value = v });
 	return v;
 }
 
@@ -504,11 +506,19 @@ struct json *yaml_parse(
 
 struct json *yaml_parse_all(struct arena *a, const char *text, size_t n, struct err *err)
 {
+	return yaml_parse_all_with_lines(a, text, n, NULL, err);
+}
+
+struct json *yaml_parse_all_with_lines(
+	struct arena *a, const char *text, size_t n, struct yaml_lines *lines, struct err *err)
+{
 	struct json *all = json_array(a);
 	struct stream s = { 0 };
 
-	if (!stream_parse(a, (struct span){ text, n }, NULL, &s, err))
+	if (!stream_parse(a, (struct span){ text, n }, lines, &s, err))
 		return NULL;
+	if (lines)
+		yaml_lines_finish(lines);
 	vec_foreach (struct json *, v, &s.documents)
 		if (!json_is_null(v))
 			json_add(all, v);

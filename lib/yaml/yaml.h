@@ -31,6 +31,10 @@ struct json *yaml_parse(struct arena *a, const char *text, size_t n, struct yaml
 struct json *yaml_parse_all(
 	struct arena *a, const char *text, size_t n, struct err *err) MUST_CHECK;
 
+/* Works like yaml_parse_all, and fills `lines`, which comes from yaml_lines_new. */
+struct json *yaml_parse_all_with_lines(struct arena *a, const char *text, size_t n,
+	struct yaml_lines *lines, struct err *err) MUST_CHECK;
+
 /* As a block, members in their order. Strings are quoted where a reader of YAML 1.1 or 1.2 would
  * see another type, so that every client reads back the same value. */
 char *yaml_text(struct arena *a, const struct json *v);
