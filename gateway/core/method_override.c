@@ -154,22 +154,12 @@ static bool method_is_restricted(
 			     (struct api_operation){ api, call->operation });
 }
 
-/* A policy of OPA may forbid any method. Forward authentication does not count, because the edit
- * forms of Rails and Laravel would then fail behind every sign-in. */
-static bool api_asks_opa(const struct contract_api *api)
-{
-	const struct contract_authorization *service;
-
-	for (size_t i = 0; (service = api_service(api, i)); i++)
-		if (!service_is_forward(service))
-			return true;
-	return false;
-}
-
 unsigned int method_overrides_in_body(const struct routed_call *call)
 {
 	/* Rails sends _method=post for a link that posts. */
 	unsigned int allowed = METHOD_POST;
+	/* OPA may forbid any method. Forward authentication does not count, because the edit forms
+	 * of Rails and Laravel would then fail behind every sign-in. */
 	bool needs_search =
 		call->operation->reaches_stricter_method || api_asks_opa(call->route->api);
 	struct route route;

@@ -28,6 +28,11 @@ static const char *operator_version(const struct cluster *c)
 	return json_get_str(json_get(cluster_get(c, status_ref(c)), "data"), CONF_STATUS_VERSION);
 }
 
+bool release_is_previous(const struct cluster *c)
+{
+	return str_eq(operator_version(c), APIM_PREVIOUS_VERSION);
+}
+
 void release_review_operator(const struct review *r)
 {
 	const char *version = operator_version(r->cluster);
@@ -74,7 +79,7 @@ void release_review_gateway(struct review *r, const struct inputs *in)
 	const bool is_own =
 		str_eq(meta_label(deployment, LABEL_OWNER_KIND), kind_info(r->object.kind)->token);
 
-	if (!is_own || !str_eq(operator_version(r->cluster), APIM_PREVIOUS_VERSION))
+	if (!is_own || !release_is_previous(r->cluster))
 		return;
 	if (!pods_run_runtime(deployment, in->conf.runtime_image) ||
 		str_eq(json_get_str(programmed, "reason"), REASON_IMAGE_WITHOUT_DOCUMENTS))

@@ -10,6 +10,9 @@ struct review;
 /* Returns the RUNTIME_IMAGE of the running operator, or NULL if api-svc has no Deployment. */
 const char *release_runtime_image(const struct cluster *c);
 
+/* Returns whether the cluster runs the operator of the previous release. */
+bool release_is_previous(const struct cluster *c);
+
 void release_review_operator(const struct review *r);
 
 /* Reports an API or a SharedGateway whose pods the previous release has not replaced yet.

@@ -7,6 +7,7 @@
 #include "api-svc/reconcile.h"
 #include "cli/manifests/cluster.h"
 #include "cli/manifests/review/findings.h"
+#include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/release.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -94,5 +95,7 @@ void review_gateway(
 	checks_report(&r, p, COND_DOCUMENT_WARNINGS);
 	if (build.is_compiled)
 		warnings_report(&r, &in, &build);
+	if (build.contract && root.kind == KIND_API)
+		guards_review(&r, &in, build.contract);
 	release_review_gateway(&r, &in);
 }
