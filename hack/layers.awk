@@ -45,7 +45,7 @@ BEGIN {
 	may["cli/manifests"] = "lib/base lib/json lib/yaml lib/api lib/conf lib/plan compiler api-svc security-svc ratelimit-svc gateway/core"
 	may["cli/toolkit"] = "lib/base lib/json lib/yaml lib/api compiler cli/manifests gateway/core"
 	may["cli/gateway-local"] = "lib/base lib/json lib/yaml lib/api lib/plan compiler cli/manifests api-svc gateway/core gateway/launcher/settings.h"
-	may["cli/apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan portal/project portal/core compiler cli/manifests gateway/core/contract/"
+	may["cli/apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan portal/project portal/core compiler cli/manifests gateway/core/contract/ gateway/core/auth/external/authorization.h"
 
 	internal["gateway/core/decision.h"] = internal["gateway/core/http/route_trie.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1

@@ -3,7 +3,9 @@
 #include "compiler/diff/release.h"
 #include "compiler/guard/rules.h"
 #include "compiler/guard/table.h"
+#include "compiler/setting/merge.h"
 #include "compiler/setting/rule.h"
+#include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -177,22 +179,22 @@ static bool guard_is_lost(const struct guarded *g, const struct routed_operation
 	return g->is_valid ? guard_find_weakened(&pair) != NULL : !present;
 }
 
-/* Returns the guard's value from all rules of the operation, whose objects merge by key. */
+/* Returns the guard's value from all rules of the operation, whose objects are merged. */
 static struct json *value_merge(
-	struct arena *a, const struct model_operation *op, const struct guard *g)
+	struct arena *a, const struct routed_operation *o, const struct guard *g)
 {
-	struct json *merged = NULL;
+	const struct json *merged = NULL;
 
-	vec_foreach (const struct model_rule *, rule, &op->rules) {
-		const struct json *value = guard_value(rule->place.at, g);
+	vec_foreach (const struct model_rule *, rule, &o->op->rules) {
+		const struct json *value = json_get(rule->place.at, g->field);
 
 		if (json_is_object(merged) && json_is_object(value))
-			json_foreach (member, value)
-				json_set(a, merged, json_key(member), json_dup(a, member));
+			merged = policy_merge(
+				a, setting_row_of_field(o->model, g->field), merged, value);
 		else if (value)
-			merged = json_dup(a, value);
+			merged = value;
 	}
-	return merged;
+	return json_dup(a, g->member ? json_get(merged, g->member) : merged);
 }
 
 void restored_rule_extend(struct arena *a, struct json *rules,
@@ -202,7 +204,7 @@ void restored_rule_extend(struct arena *a, struct json *rules,
 		json_set(a, rules, strict->name,
 			json_format(a, "{'match':%s,'optional':true}",
 				rule_route_text(a, strict->op, strict->op->template)));
-	guard_value_set(a, json_sub(a, rules, strict->name), g, value_merge(a, strict->op, g));
+	guard_value_set(a, json_sub(a, rules, strict->name), g, value_merge(a, strict, g));
 }
 
 /* Adds the guard to lost["<operation's name>"] for each restored operation that has lost it. */

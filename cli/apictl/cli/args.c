@@ -47,7 +47,7 @@ static const struct flag_row rows[] = {
 		"context of the kubeconfig for that namespace" },
 	{ "to", 0, TEXT(to), "TARGET", "see above" },
 	{ "replace", 0, YES(replace),
-		"accept other backend URLs, and the loss of overlays and hooks" },
+		"accept new URLs from documents, and the loss of overlays and hooks" },
 	{ "end", 0, YES(end), "end the rollback and use the current documents" },
 
 	{ "apim", 0, TEXT(apim), "URL", "URL of the portal; the other URLs are derived from it" },

@@ -180,9 +180,9 @@ const struct command commands[] = {
 		.more = "Gives the API in the namespace of --to the documents, overlays, hooks and image of the API in\n"
 			"the namespace of --from, and waits until its gateway serves them. Routes, settings and\n"
 			"Securities are not copied. If the operator refuses the release, the command undoes it and fails.\n"
-			"It changes nothing if a new operation would lack a guard that a rule of the source gives it.\n"
-			"Without --replace, the same applies if an operation would get another backend URL from the\n"
-			"documents, or if the first promotion would drop an overlay or hook of the target.\n"
+			"It changes nothing if an operation would lose a guard, or if a new one would lack a guard from\n"
+			"the source's rules. Without --replace, the same applies if the target would call a new URL from\n"
+			"a document, or lose an overlay or hook that no earlier promotion has brought.\n"
 			"--dry-run makes the same checks and prints the objects, so that you can commit them to git.\n\n"
 			"  apictl promote store --from staging --to production\n"
 			"  apictl promote store --from shop --to shop --from-context staging",

@@ -76,24 +76,16 @@ static const char *after_read(struct view *view, const struct promotion *p, stru
 	return declared_refusal(&cluster, ref_of(p->target), &warnings);
 }
 
-/* Describes (const char *) what --replace accepts. */
-static struct vec replacements_find(
-	struct arena *a, const struct promotion *p, const struct releases *r)
-{
-	struct vec found = new_urls_find(a, p->target, &r->before, &r->after);
-
-	vec_foreach (const char *, name, &p->dropped)
-		vec_add(a, &found,
-			arena_printf(a,
-				"the overlay or hooks in ConfigMap \"%s\" would no longer apply, because the source has nothing with that name or content; add that ConfigMap to the source, or accept the loss with --replace",
-				name));
-	return found;
-}
-
-static void losses_print(const struct vec *losses)
+/* Prints losses (const char *) that --replace can accept. Returns how many are not accepted. */
+static size_t replacements_print(const struct vec *losses, const char *remedy, bool may_replace)
 {
 	vec_foreach (const char *, loss, losses)
-		(void)fprintf(stderr, "%s\n", loss);
+		if (may_replace)
+			(void)fprintf(stderr, "accepted with --replace: %s\n", loss);
+		else
+			(void)fprintf(
+				stderr, "%s; %s, or accept this with --replace\n", loss, remedy);
+	return may_replace ? 0 : losses->n;
 }
 
 bool promotion_check(
@@ -117,14 +109,21 @@ bool promotion_check(
 			"nothing was changed, because the operator would refuse this release in namespace \"%s\": %s",
 			target->ns, errors);
 	const struct toolkit_inputs nothing = { .settings = r.after.settings };
-	const struct vec guards = lost_guards_find(a, r.is_before_served ? &r.before : &nothing,
-		&r.after, json_path(p->source, "spec", "operations", NULL));
-	const struct vec replacements =
-		may_replace ? (struct vec){ 0 } : replacements_find(a, p, &r);
+	const struct vec guards = lost_guards_find(
+		a, r.is_before_served ? &r.before : &nothing, &r.after, p->source_settings);
+	const struct vec urls = new_urls_find(a, p->target, &r.before, &r.after);
+	size_t refusals = guards.n;
 
-	losses_print(&guards);
-	losses_print(&replacements);
-	return guards.n + replacements.n == 0 ||
+	vec_foreach (const char *, loss, &guards)
+		(void)fprintf(stderr, "%s\n", loss);
+	/* A refused promotion accepts nothing. */
+	if (refusals == 0 || !may_replace) {
+		refusals += replacements_print(&urls,
+			"name the target's own in its spec.backends or spec.authorization",
+			may_replace);
+		refusals += replacements_print(&p->dropped, "add it to the source", may_replace);
+	}
+	return refusals == 0 ||
 	       err_set(err, ERR_INVALID,
 		       "nothing was changed in namespace \"%s\", for the reasons above",
 		       target->ns);

@@ -4,9 +4,9 @@
 
 #include "cli/apictl/release/promotion.h"
 
-/* Fails if the operator would refuse the release, or if a new operation would lack a guard. Unless
- * `may_replace` is set, it also fails if the release replaces the target's backends, overlays or
- * hooks. Each such loss is printed to standard error. */
+/* Fails if the operator would refuse the release, or if an operation would lack a guard. Unless
+ * `may_replace` is set, it also fails if the release brings a new URL, or replaces the target's own
+ * overlays or hooks. Each such loss is printed to standard error, even if it is accepted. */
 bool promotion_check(struct cli *target, const struct promotion *p, bool may_replace,
 	struct err *err) MUST_CHECK;
 

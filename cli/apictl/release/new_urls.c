@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/diff/release.h"
+#include "gateway/core/auth/external/authorization.h"
 #include "gateway/core/contract/endpoint.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
@@ -12,8 +13,8 @@
 struct search {
 	struct arena *a;
 	struct api api;
-	struct map reported; /* a set of URLs */
-	struct vec messages;
+	struct map known;     /* a set of keys: the URLs that are called now, or already reported */
+	struct vec *messages; /* NULL while the served release is read */
 };
 
 /* Returns the value of the API's variable that replaces URL i of the endpoint, or NULL. */
@@ -50,30 +51,44 @@ static bool target_is_fixed_by_document(
 	return !e->place.is_field && !variable_find(s, e, i) && (t->url || strchr(t->name, '.'));
 }
 
-static bool endpoint_has(const struct search *s, const struct model_endpoint *e, const char *url)
+/* Records a URL, and reports it if it is new. Each role has its own URLs, because the sandbox must
+ * not get the other calls. */
+static void url_add(struct search *s, const char *role, const char *url, const char *operation)
 {
-	for (size_t i = 0; e && i < e->targets.n; i++)
-		if (str_eq(target_text(s, e, i), url))
-			return true;
-	return false;
+	const struct span key = span_of(arena_printf(s->a, "%s %s", role, url));
+
+	if (s->messages && !map_get(&s->known, key))
+		vec_add(s->a, s->messages,
+			arena_printf(s->a, "the documents name %s as a new %s, for example of %s",
+				url, role, operation));
+	map_set(s->a, &s->known, key, s);
 }
 
-/* Both endpoints may be NULL. */
-static void endpoints_compare(struct search *s, const char *operation,
-	const struct model_endpoint *before, const struct model_endpoint *after)
+/* The endpoint may be NULL. */
+static void endpoint_add(
+	struct search *s, const char *role, const struct model_endpoint *e, const char *operation)
 {
-	for (size_t i = 0; after && i < after->targets.n; i++) {
-		const char *url = target_text(s, after, i);
+	for (size_t i = 0; e && i < e->targets.n; i++)
+		if (!s->messages || target_is_fixed_by_document(s, e, i))
+			url_add(s, role, target_text(s, e, i), operation);
+}
 
-		if (!target_is_fixed_by_document(s, after, i) || endpoint_has(s, before, url) ||
-			map_get(&s->reported, span_of(url)))
+static void release_add(struct search *s, const struct toolkit_inputs *inputs)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct contract_authorization *service;
+	struct release release = { 0 };
+
+	/* A setting that was added for the release may contradict the served documents. */
+	(void)release_read(scratch, inputs, &release);
+	vec_foreach (const struct routed_operation *, o, &release.operations) {
+		if (o->op->is_hidden)
 			continue;
-		map_set(s->a, &s->reported, span_of(url), s);
-		vec_add(s->a, &s->messages,
-			arena_printf(s->a,
-				"the documents would send calls such as %s to %s, and these now go to %s; name the target's backends in its spec.backends, or accept the change with --replace",
-				operation, url,
-				before ? target_text(s, before, 0) : "no such backend"));
+		endpoint_add(s, "backend", o->op->production, o->name);
+		endpoint_add(s, "sandbox", o->op->sandbox, o->name);
+		/* Both releases have the same settings, so a new service is a document's. */
+		for (size_t i = 0; (service = api_service(&o->model->contract, i)); i++)
+			url_add(s, "authorization service", service->url, o->name);
 	}
 }
 
@@ -81,22 +96,14 @@ struct vec new_urls_find(struct arena *a, const struct json *api,
 	const struct toolkit_inputs *served, const struct toolkit_inputs *promoted)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct release before = { 0 }, after = { 0 };
 	struct search s = { .a = a };
+	struct vec messages = { 0 };
 	struct findings ignored;
 
 	findings_init(&ignored, scratch);
 	api_decode(scratch, api, &s.api, &ignored);
-	/* A setting that was added for the release may contradict the served documents. */
-	(void)release_read(scratch, served, &before);
-	(void)release_read(scratch, promoted, &after);
-	vec_foreach (const struct routed_operation *, o, &after.operations) {
-		const struct routed_operation *same = map_get(&before.by_key, o->key);
-
-		if (!same || same->op->is_hidden || o->op->is_hidden)
-			continue;
-		endpoints_compare(&s, o->name, same->op->production, o->op->production);
-		endpoints_compare(&s, o->name, same->op->sandbox, o->op->sandbox);
-	}
-	return s.messages;
+	release_add(&s, served);
+	s.messages = &messages;
+	release_add(&s, promoted);
+	return messages;
 }

@@ -21,8 +21,14 @@
 
 #define PROMOTED_MEMBER "member" /* the value of ANNOTATION_PROMOTED if no image is pinned */
 
+/* Lists the hashes of the overlays and hooks that the last promotion has brought. The next one may
+ * replace these, while any other is the target's own. */
+#define ANNOTATION_HASHES "apim.wso2.com/promoted-hashes"
+
 enum {
 	COPY_HASH_DIGITS = 10,
+	ENTRY_HASH_DIGITS = 16,
+	MAX_HASHES_BYTES = 256 * 1024, /* the limit of an object's annotations */
 };
 
 /* The ConfigMaps that an API names, by role (const char *). */
@@ -159,25 +165,26 @@ static bool file_name(struct cli *target, const char *api, const struct names *n
 
 /* ---- reading ---- */
 
-/* Returns whether a ConfigMap of the release with this role has the value under any key. */
-static bool release_has_entry(const struct promotion *p, enum promotion_role role,
-	const char *member, const struct json *value)
+static const char *entry_hash(struct arena *a, const struct json *entry)
 {
-	vec_foreach (const struct promotion_file *, f, &p->files)
-		json_foreach (entry, json_get(f->source, member))
-			if (f->role == role && json_equal(entry, value))
-				return true;
-	return false;
+	return arena_dupn(a, json_sha256(a, entry), ENTRY_HASH_DIGITS);
 }
 
-static bool release_has_contents(
-	const struct promotion *p, enum promotion_role role, const struct json *contents)
+/* Returns the value of ANNOTATION_HASHES for this release. */
+static const char *release_hashes(struct arena *a, const struct promotion *p)
 {
-	json_foreach (member, contents)
-		json_foreach (entry, member)
-			if (!release_has_entry(p, role, json_key(member), entry))
-				return false;
-	return true;
+	struct str hashes;
+
+	str_init(&hashes, a, MAX_HASHES_BYTES);
+	vec_foreach (const struct promotion_file *, f, &p->files) {
+		if (f->role == PROMOTION_DOCUMENT)
+			continue;
+		json_foreach (member, contents_of(a, f->source))
+			json_foreach (entry, member)
+				str_addf(&hashes, "%s%s", hashes.len > 0 ? "," : "",
+					entry_hash(a, entry));
+	}
+	return hashes.len > 0 ? hashes.ptr : "none";
 }
 
 /* Returns whether a promotion has brought the API's documents. An API that has returned to building
@@ -187,20 +194,37 @@ static bool api_is_promoted(const struct json *object, const struct api *api)
 	return meta_annotation(object, ANNOTATION_PROMOTED) && (api->image || api->shared_gateway);
 }
 
-/* Sets p->dropped. `from` has the source's names without copies, and `named` the target's names. */
-static bool dropped_find(struct cli *target, const struct names *from, const struct names *named,
-	struct promotion *p, struct err *err)
+/* Adds each entry of a ConfigMap to p->dropped, unless its hash is among `known`. */
+static void dropped_add(struct arena *a, const struct json *map, const char *noun,
+	const char *known, struct promotion *p)
 {
+	json_foreach (member, contents_of(a, map))
+		json_foreach (entry, member)
+			if (!strstr(known, entry_hash(a, entry)))
+				vec_add(a, &p->dropped,
+					arena_printf(a,
+						"the release lacks the target's own %s %s in ConfigMap \"%s\"",
+						noun, json_key(entry), ref_of(map).name));
+}
+
+static bool dropped_find(
+	struct cli *target, const struct api *running, struct promotion *p, struct err *err)
+{
+	struct arena *a = target->arena;
+	const struct names named = names_of(running);
+	const char *brought = meta_annotation(p->target, ANNOTATION_HASHES);
+	const char *known = arena_printf(a, "%s,%s", release_hashes(a, p), brought ? brought : "");
+
+	/* An earlier apictl has not recorded what it brought. */
+	if (!brought && api_is_promoted(p->target, running))
+		return true;
 	for (enum promotion_role role = PROMOTION_OVERLAY; role <= PROMOTION_HOOK; role++)
-		vec_foreach (char *, name, &named->of[role]) {
+		vec_foreach (const char *, name, &named.of[role]) {
 			const struct json *live = NULL;
 
-			if (vec_has_str(&from->of[role], original_of_any_copy(name)))
-				continue;
 			if (!publish_get(target, KIND_CONFIG_MAP, name, &live, err))
 				return false;
-			if (!release_has_contents(p, role, contents_of(target->arena, live)))
-				vec_add(target->arena, &p->dropped, name);
+			dropped_add(a, live, role == PROMOTION_HOOK ? "hook" : "overlay", known, p);
 		}
 	return true;
 }
@@ -225,7 +249,7 @@ static bool files_read(struct cli *source, struct cli *target, const struct api 
 				return false;
 			vec_add(a, &p->files, f);
 		}
-	return api_is_promoted(p->target, &running) || dropped_find(target, &from, &named, p, err);
+	return dropped_find(target, &running, p, err);
 }
 
 /* Fails unless the status of `api` describes the ConfigMaps that have been read since. */
@@ -272,7 +296,7 @@ bool promotion_read(struct cli *source, struct cli *target, const char *name, st
 	const struct json *image = json_path(api, "status", "image", NULL);
 	const struct api tested = api_of(a, api);
 
-	ret->source = api;
+	ret->source_settings = tested.settings;
 	if (!files_read(source, target, &tested, ret, err) || !source_check(source, api, err))
 		return false;
 	if (api_of(a, ret->target).shared_gateway)
@@ -336,10 +360,12 @@ static struct json *patch_make(struct arena *a, const struct json *api,
 	return patch;
 }
 
-static void patch_annotate(struct arena *a, struct json *patch, const char *digest)
+static void patch_annotate(
+	struct arena *a, struct json *patch, const char *digest, const char *hashes)
 {
 	json_set(a, json_sub(a, patch, "metadata"), "annotations",
-		json_format(a, "{%s:%s}", ANNOTATION_PROMOTED, digest));
+		json_format(a, "{%s:%s,%s:%s}", ANNOTATION_PROMOTED, digest, ANNOTATION_HASHES,
+			hashes));
 }
 
 struct json *promotion_patch(struct arena *a, const struct promotion *p, enum promotion_phase phase)
@@ -360,7 +386,8 @@ struct json *promotion_patch(struct arena *a, const struct promotion *p, enum pr
 	struct json *patch =
 		patch_make(a, p->target, definition, json_format(a, "{'image':%s}", p->image));
 
-	patch_annotate(a, patch, p->image ? strchr(p->image, '@') + 1 : PROMOTED_MEMBER);
+	patch_annotate(a, patch, p->image ? strchr(p->image, '@') + 1 : PROMOTED_MEMBER,
+		release_hashes(a, p));
 	return patch;
 }
 
@@ -371,6 +398,7 @@ struct json *promotion_undo_patch(struct arena *a, const struct promotion *p)
 
 	if (!json_get(spec, "definition"))
 		json_set(a, json_sub(a, patch, "spec"), "definition", json_null(a));
-	patch_annotate(a, patch, meta_annotation(p->target, ANNOTATION_PROMOTED));
+	patch_annotate(a, patch, meta_annotation(p->target, ANNOTATION_PROMOTED),
+		meta_annotation(p->target, ANNOTATION_HASHES));
 	return patch;
 }

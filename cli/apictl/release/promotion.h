@@ -33,13 +33,13 @@ struct promotion_file {
 };
 
 struct promotion {
-	const struct json *target; /* the API before the promotion */
-	const struct json *source; /* the API that was tested */
-	const char *image;	   /* NULL for a member, which builds its own */
-	struct vec files;	   /* struct promotion_file * */
-	struct vec former_copies;  /* const char *: those that the target names now */
-	/* const char *: on a first promotion, the target's overlays and hooks whose name and
-	 * contents the source both lacks */
+	const struct json *target;	    /* the API before the promotion */
+	const struct json *source_settings; /* of the API that was tested; may be NULL */
+	const char *image;		    /* NULL for a member, which builds its own */
+	struct vec files;		    /* struct promotion_file * */
+	struct vec former_copies;	    /* const char *: those that the target names now */
+	/* const char *: descriptions of the target's overlays and hooks that the release lacks, and
+	 * that no earlier promotion has brought */
 	struct vec dropped;
 };
 

@@ -245,6 +245,26 @@ static void promoted_images_are_rolled_back(void **state UNUSED)
 	served_says(s, "RolledBack", "absent");
 }
 
+/* As the manual's pipeline does, if its smoke test fails in each run. */
+static void a_repeated_job_returns_to_the_image_that_it_found(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *good = staging(a, "v1", "{}"), *bad = staging(a, "v2", "{}");
+	struct served *const jobs[] = { good, bad, bad, good };
+
+	production(a, "{}");
+	promote(good);
+	for (size_t i = 0; i < ARRAY_LEN(jobs); i++) {
+		const char *pinned = json_get_str(spec_of(s), "rollbackTo");
+		const char *newest =
+			json_get_str(json_first(served_status(s, "history")), "digest");
+
+		promote(jobs[i]);
+		run(rollback_run, (struct args){ .to = pinned ? pinned : newest });
+		assert_runs(good);
+	}
+}
+
 static void an_image_that_the_target_has_built_too_is_no_rollback(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -394,6 +414,7 @@ static void a_release_that_the_operator_refuses_is_undone(void **state UNUSED)
 
 	assert_refused(v1, "is refused, and was undone (RefNotPermitted)");
 	assert_true(json_equal(spec, spec_of(s)));
+	served_assert_lacks(s, json_get(served_get(s, KIND_API, "store"), "metadata"), "promoted");
 	assert_true(json_equal(document, served_get(s, KIND_CONFIG_MAP, "doc")));
 	assert_int_equal(copies_count(), 0);
 	sharing_settle(s);
@@ -551,16 +572,100 @@ static void a_served_operation_may_have_other_guards_in_the_source(void **state 
 	promote(tested);
 }
 
-static void a_document_cannot_move_calls_to_another_backend_without_the_flag(void **state UNUSED)
+static void a_served_operation_keeps_its_scope_when_its_tag_changes(void **state UNUSED)
+{
+#define TAG(tag) "{'match':'tag:" tag "','optional':true,'scopes':['admin']}"
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested =
+		orders_serve(a, URL, "/refunds: {post: {tags: [finance]}}", RULES(TAG("finance")));
+
+	s = orders_serve(a, URL, "/refunds: {post: {tags: [admin]}}", RULES(TAG("admin")));
+	assert_loses(tested, true,
+		"{\"match\":\"POST /refunds\",\"optional\":true,\"scopes\":[\"admin\"]}");
+	served_spec(s, RULES(TAG("admin") "," ADMIN));
+	sharing_settle(s);
+	promote(tested);
+}
+
+static void a_guarded_operation_is_not_left_to_a_route(void **state UNUSED)
+{
+#define REST                                                                                       \
+	"{'backends':[{'url':'http://own/'}],'routes':[{'path':'/*','undocumented':true}],"        \
+	"'operations':[{'match':'tag:admin','optional':true,'scopes':['admin']}]}"
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(a, URL, "", REST);
+
+	s = orders_serve(a, URL, "/refunds: {post: {tags: [admin]}}", REST);
+	assert_loses(tested, true, "POST /refunds: is no longer documented");
+}
+
+/* Promotes with --replace, which must name what it accepts. */
+static void replace(struct served *from, const char *text)
+{
+	if (!promote_with(from, (struct args){ .timeout = 60, .replace = true }))
+		fail_msg("%s%s", losses, err.msg);
+	if (!strstr(losses, "accepted with --replace: ") || !strstr(losses, text))
+		fail_msg("\"%s\" does not accept \"%s\"", losses, text);
+}
+
+static void document_replace(struct served *cluster, const char *old, const char *fresh)
+{
+	struct arena *a = cluster->arena;
+	const char *text = json_str(
+		json_path(served_get(cluster, KIND_CONFIG_MAP, "doc"), "data", "a.yaml", NULL));
+	const char *at = strstr(text, old);
+
+	text = arena_printf(a, "%.*s%s%s", (int)(at - text), text, fresh, at + strlen(old));
+	served_put(cluster, "ConfigMap", "doc",
+		arena_printf(a, "'data':{'a.yaml':%s}", json_text(a, json_string(a, text))));
+	sharing_settle(cluster);
+	served_says(cluster, "Ready", "True");
+}
+
+#define STAGING_URL "http://orders.staging"
+#define ENDPOINTS(kind, url) "x-wso2-" kind "-endpoints: {urls: [\"" url "\"]}"
+
+static void a_new_url_from_a_document_needs_the_flag(void **state UNUSED)
+{
+	static const char *const edits[][2] = {
+		{ URL, STAGING_URL },
+		{ "/t, " ENDPOINTS("production", URL),
+			"/t/v2, " ENDPOINTS("production", STAGING_URL) },
+		{ "paths: {", "paths: {/new: {get: {" ENDPOINTS("production", STAGING_URL) "}}, " },
+		{ "paths:", ENDPOINTS("sandbox", STAGING_URL) ", paths:" },
+		{ "paths:", "x-apim-authorization: {url: \"" STAGING_URL "\"}, paths:" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *tested = orders_serve(a, URL, "", "{}");
+
+		document_replace(tested, edits[i][0], edits[i][1]);
+		s = orders_serve(a, URL, "", "{}");
+		assert_loses(tested, false, STAGING_URL);
+		replace(tested, STAGING_URL);
+		assert_string_equal(digest_of(s), digest_of(tested));
+		promote(tested);
+	}
+}
+
+static void the_sandbox_of_the_target_is_a_new_url_for_its_other_calls(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *tested = orders_serve(a, "http://orders.staging", "", "{}");
+	struct served *tested = orders_serve(a, STAGING_URL, "", "{}");
 
-	s = orders_serve(a, URL, "", "{}");
-	assert_loses(tested, false,
-		"GET /t/orders to http://orders.staging, and these now go to " URL ";");
-	assert_true(promote_with(tested, (struct args){ .timeout = 60, .replace = true }));
-	assert_string_equal(digest_of(s), digest_of(tested));
+	s = orders_serve(a, URL, "/try: {get: {" ENDPOINTS("sandbox", STAGING_URL) "}}", "{}");
+	assert_loses(tested, false, STAGING_URL);
+}
+
+static void an_operation_may_move_to_a_backend_that_the_target_calls(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = orders_serve(a, "http://stock", REFUNDS, "{}");
+
+	s = orders_serve(
+		a, URL, "/stock: {get: {" ENDPOINTS("production", "http://stock") "}}", "{}");
+	promote(tested);
 }
 
 static void a_backend_that_the_target_names_is_no_change(void **state UNUSED)
@@ -595,27 +700,77 @@ static void the_first_promotion_drops_no_overlay_or_hook_without_the_flag(void *
 		sharing_settle(s);
 		served_says(s, "Ready", "True");
 		assert_loses(v1, false, i == 0 ? "ConfigMap \"overlay\"" : "ConfigMap \"own\"");
-		assert_true(promote_with(v1, (struct args){ .timeout = 60, .replace = true }));
+		replace(v1, i == 0 ? "ConfigMap \"overlay\"" : "ConfigMap \"own\"");
 		promote(v2); /* which drops the hook that v1 has brought */
 	}
 }
 
-static void a_hook_with_the_sources_name_or_content_is_replaced(void **state UNUSED)
+#define HASHES "apim.wso2.com/promoted-hashes"
+#define OWN_HOOK "'data':{'a.lua':'local own = 1'}"
+#define HOOKS "{'definition':{'hooks':['hooks']}}"
+
+static void hooks_are_compared_by_content_and_not_by_name(void **state UNUSED)
 {
-	static const char *const hooks[][2] = { { "hooks", "'data':{'a.lua':'local own = 1'}" },
+	static const char *const hooks[][2] = { { "hooks", OWN_HOOK },
 		{ "own", "'data':{'a.lua':'local v1 = 1'}" } };
 
 	for (size_t i = 0; i < ARRAY_LEN(hooks); i++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
-		struct served *v1 = staging(a, "v1", "{'definition':{'hooks':['hooks']}}");
+		struct served *v1 = staging(a, "v1", HOOKS);
 
 		production(a, arena_printf(a, "{'definition':{'hooks':['%s']}}", hooks[i][0]));
 		served_put(s, "ConfigMap", hooks[i][0], hooks[i][1]);
 		served_document(s, "v0", HOOKED);
 		sharing_settle(s);
-		promote(v1);
-		assert_runs(v1);
+		if (i == 0)
+			assert_loses(v1, false, "a.lua in ConfigMap \"hooks\"");
+		else
+			promote(v1);
 	}
+}
+
+static void dry_run_apply(struct served *from)
+{
+	assert_true(promote_with(from, (struct args){ .dry_run = true }));
+	json_foreach (object, yaml_parse_all(s->arena, output, strlen(output), &err))
+		memory_put(&s->memory, json_text(s->arena, object));
+	sharing_settle(s);
+}
+
+static void what_a_member_adds_or_edits_after_a_promotion_is_its_own(void **state UNUSED)
+{
+	for (int i = 0; i < 4; i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const bool edits_hook = i & 1;
+		void (*const deliver)(struct served * from) = i & 2 ? dry_run_apply : promote;
+		struct served *v1 = staging(a, "v1", edits_hook ? HOOKS : "{}");
+		struct served *v2 = staging(a, "v2", edits_hook ? HOOKS : "{}");
+
+		production(a, "{'sharedGateway':'team'}");
+		deliver(v1);
+		deliver(v2);
+		served_put(s, "ConfigMap", edits_hook ? "hooks" : "own",
+			edits_hook ? OWN_HOOK : OVERLAY);
+		served_spec(s, edits_hook ? "{}" : "{'definition':{'overlays':['own']}}");
+		sharing_settle(s);
+		served_says(s, "Ready", "True");
+		assert_loses(v1, false, edits_hook ? "ConfigMap \"hooks\"" : "ConfigMap \"own\"");
+	}
+}
+
+static void an_api_that_was_promoted_without_hashes_passes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *v1 = staging(a, "v1", HOOKS), *v2 = staging(a, "v2", HOOKS);
+
+	production(a, "{}");
+	promote(v1);
+	memory_put(&s->memory,
+		"{\"apiVersion\":\"wso2.com/v1alpha1\",\"kind\":\"API\",\"metadata\":{\"namespace\":\"shop\","
+		"\"name\":\"store\",\"annotations\":{\"" HASHES "\":null}}}");
+	assert_null(meta_annotation(served_get(s, KIND_API, "store"), HASHES));
+	sharing_settle(s);
+	promote(v2);
 }
 
 int main(void)
@@ -624,6 +779,7 @@ int main(void)
 		cmocka_unit_test(a_promotion_moves_the_release_but_no_setting),
 		cmocka_unit_test(promoting_again_writes_nothing),
 		cmocka_unit_test(promoted_images_are_rolled_back),
+		cmocka_unit_test(a_repeated_job_returns_to_the_image_that_it_found),
 		cmocka_unit_test(an_image_that_the_target_has_built_too_is_no_rollback),
 		cmocka_unit_test(the_target_keeps_the_names_of_its_config_maps),
 		cmocka_unit_test(a_config_map_that_is_not_the_apis_alone_is_unchanged),
@@ -640,10 +796,16 @@ int main(void)
 		cmocka_unit_test(an_operation_of_a_refused_edit_is_still_new),
 		cmocka_unit_test(an_operation_that_a_rollback_has_removed_is_new_again),
 		cmocka_unit_test(a_served_operation_may_have_other_guards_in_the_source),
-		cmocka_unit_test(a_document_cannot_move_calls_to_another_backend_without_the_flag),
+		cmocka_unit_test(a_served_operation_keeps_its_scope_when_its_tag_changes),
+		cmocka_unit_test(a_guarded_operation_is_not_left_to_a_route),
+		cmocka_unit_test(a_new_url_from_a_document_needs_the_flag),
+		cmocka_unit_test(the_sandbox_of_the_target_is_a_new_url_for_its_other_calls),
+		cmocka_unit_test(an_operation_may_move_to_a_backend_that_the_target_calls),
 		cmocka_unit_test(a_backend_that_the_target_names_is_no_change),
 		cmocka_unit_test(the_first_promotion_drops_no_overlay_or_hook_without_the_flag),
-		cmocka_unit_test(a_hook_with_the_sources_name_or_content_is_replaced),
+		cmocka_unit_test(hooks_are_compared_by_content_and_not_by_name),
+		cmocka_unit_test(what_a_member_adds_or_edits_after_a_promotion_is_its_own),
+		cmocka_unit_test(an_api_that_was_promoted_without_hashes_passes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
