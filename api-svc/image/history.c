@@ -129,23 +129,12 @@ static const char *rollback_end(const struct inputs *in)
 	return arena_printf(in->arena, "run apictl rollback %s -n %s --end", in->name, in->ns);
 }
 
-static const char *warning_append(
-	struct arena *a, const char *earlier, const char *what, const char *list)
-{
-	if (!list)
-		return earlier;
-	return earlier ? arena_printf(a, "%s; %s: %s", earlier, what, list)
-		       : arena_printf(a, "%s: %s", what, list);
-}
-
 const char *history_warnings(const struct inputs *in)
 {
-	const char *text = warning_append(in->arena, NULL,
-		"the history has no record of this image's rules, so check the guards of the operations that it brings back",
-		in->rollback.unchecked_operations);
-
-	return warning_append(in->arena, text,
-		"this image lacks x-wso2-scopes: any, so callers need all listed scopes, for example at",
+	if (!in->rollback.stricter_operation)
+		return NULL;
+	return arena_printf(in->arena,
+		"this image lacks x-wso2-scopes: any, so callers need all listed scopes, for example at: %s",
 		in->rollback.stricter_operation);
 }
 

@@ -40,7 +40,6 @@ struct parsed {
 	struct toolkit_scan scan;
 	const struct json *settings; /* the API's, as they were scanned */
 	const struct json *newest_scopes;
-	const char *unchecked_operations;
 	const char *stricter_operation;
 	const char *error; /* NULL if the documents were scanned */
 	bool is_ambiguous; /* the error is reported as AmbiguousDefinition */
@@ -209,7 +208,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 
 	scan(a, &inputs, &ret->scan);
 	rollback_rules_excuse(a, in, &inputs, &ret->scan);
-	ret->unchecked_operations = rollback_guards_check(a, in, &inputs, &ret->scan);
+	rollback_guards_check(a, in, &inputs, &ret->scan);
 	ret->stricter_operation = rollback_stricter_operation(in, &inputs, &ret->scan);
 	ret->settings = inputs.fields;
 	ret->newest_scopes = rollback_newest_scopes(a, in, &inputs);
@@ -230,7 +229,6 @@ static void scan_documents(struct inputs *in)
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
 	in->rollback.newest_scopes = parsed->newest_scopes;
-	in->rollback.unchecked_operations = parsed->unchecked_operations;
 	in->rollback.stricter_operation = parsed->stricter_operation;
 	if (in->scanned && in->rollback.entry)
 		in->api.settings = parsed->settings;

@@ -68,7 +68,6 @@ struct host_certificate {
 struct rollback {
 	const struct json *entry;	  /* of status.history; NULL if there is no rollback */
 	const struct json *newest_scopes; /* see rollback_newest_scopes */
-	const char *unchecked_operations; /* see rollback_guards_check */
 	const char *stricter_operation;	  /* see rollback_stricter_operation */
 };
 

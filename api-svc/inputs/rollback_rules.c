@@ -110,28 +110,23 @@ static void lost_documents_refuse(
 		in->name, in->ns);
 }
 
-const char *rollback_guards_check(struct arena *a, const struct inputs *in,
+void rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct toolkit_inputs *target, struct toolkit_scan *scan)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct json *record = json_get(in->rollback.entry, "guards");
 	struct toolkit_inputs newest = *target;
 
-	if (!in->rollback.entry || (record && rollback_has_begun(in)))
-		return NULL;
+	if (!in->rollback.entry || rollback_has_begun(in))
+		return;
 	if (!newest_documents_read(scratch, in, &newest))
 		newest.n_documents = 0;
-	if (!rollback_has_begun(in) && newest.n_documents == 0 &&
-		settings_need_comparison(in->api.settings)) {
+	if (newest.n_documents == 0 && settings_need_comparison(in->api.settings)) {
 		lost_documents_refuse(a, in, scan);
-		return NULL;
+		return;
 	}
-	if (!rollback_has_begun(in))
-		rollback_check_omissions(a, target, &newest, &scan->diagnostics);
-	if (!record)
-		return restored_operations_describe(a, target, &newest);
-	restored_guards_check(a, target, &newest, record, &scan->diagnostics);
-	return NULL;
+	rollback_check_omissions(a, target, &newest, &scan->diagnostics);
+	restored_guards_check(
+		a, target, &newest, json_get(in->rollback.entry, "guards"), &scan->diagnostics);
 }
 
 const char *rollback_stricter_operation(const struct inputs *in,

@@ -25,9 +25,9 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 
 /* Adds an error to the scan if a rollback that has not begun would restore an operation without a
  * guard that its entry in the history records, or leave a guarded one to a route, or if the
- * documents that would show this are lost. If the entry has no record, this instead names the
- * restored operations. Otherwise it returns NULL. */
-const char *rollback_guards_check(struct arena *a, const struct inputs *in,
+ * documents that would show this are lost. If the entry has no record, each restored operation
+ * needs a rule. */
+void rollback_guards_check(struct arena *a, const struct inputs *in,
 	const struct toolkit_inputs *target, struct toolkit_scan *scan);
 
 /* Returns an operation of the rollback's documents whose callers need several scopes by default.

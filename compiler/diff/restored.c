@@ -10,10 +10,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	MAX_NAMED = 5, /* operations in a warning */
-};
-
 /* Returns the value that a rule gives to the guard, or NULL. */
 static const struct json *guard_value(const struct json *rule, const struct guard *g)
 {
@@ -81,7 +77,9 @@ struct json *restored_record_make(
 
 /* ---- restored operations ---- */
 
-struct vec restored_list(
+/* Returns the operations (struct routed_operation *) that only the target serves. If the newest
+ * documents cannot be read, those are all. */
+static struct vec restored_list(
 	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest)
 {
 	struct release old = { 0 }, fresh = { 0 };
@@ -99,21 +97,24 @@ struct vec restored_list(
 	return restored;
 }
 
-const char *restored_operations_describe(
-	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest)
+static bool operation_is_named(const struct model_operation *op)
 {
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct vec restored = restored_list(scratch, target, newest);
-	const char *text = NULL;
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (!rule->is_derived && rule_is_for_one(op, rule))
+			return true;
+	return false;
+}
 
-	for (size_t i = 0; i < restored.n && i < MAX_NAMED; i++) {
-		const struct routed_operation *o = restored.at[i];
-
-		text = text ? arena_printf(a, "%s, %s", text, o->name) : arena_dup(a, o->name);
-	}
-	if (restored.n > MAX_NAMED)
-		return arena_printf(a, "%s and %zu more", text, restored.n - MAX_NAMED);
-	return text;
+/* Without a record, only the author can tell which guards a restored operation needs. */
+static void unnamed_refuse(struct reader *report, const struct vec *restored)
+{
+	vec_foreach (const struct routed_operation *, o, restored)
+		if (!o->op->route && !operation_is_named(o->op))
+			reader_refuse(report, "GuardDropped", (struct place){ .path = o->name },
+				"would come back with the rollback, and the history has no record of its guards; "
+				"add a rule with them to spec.operations, such as {match: \"%s\", optional: true, scopes: [SCOPE]}, "
+				"or with hidden: false if it needs none",
+				rule_route_text(report->a, o->op, o->op->template));
 }
 
 /* ---- their guards ---- */
@@ -231,6 +232,8 @@ void restored_guards_check(struct arena *a, const struct toolkit_inputs *target,
 	const struct vec restored = restored_list(scratch, target, newest);
 	struct json *lost = json_object(scratch);
 
+	if (!record)
+		unnamed_refuse(&report, &restored);
 	for (size_t i = 0; restored.n > 0 && guard_at(i); i++) {
 		struct guarded g = { .guard = guard_at(i),
 			.rules = rules_reduce(scratch, record, guard_at(i)),

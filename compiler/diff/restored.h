@@ -17,11 +17,6 @@ struct routed_operation;
 struct json *restored_record_make(
 	struct arena *a, const struct json *rules, const struct json *before);
 
-/* Returns the operations (struct routed_operation *) that only the target serves. If the newest
- * documents cannot be read, those are all. */
-struct vec restored_list(
-	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest);
-
 /* Returns whether no rule in the JSON list `rules` has the same match and value of the guard. */
 bool restored_rule_is_new(const void *rules, const struct guard *g, const struct model_rule *rule);
 
@@ -32,13 +27,10 @@ void restored_rule_extend(struct arena *a, struct json *rules,
 
 /* Reports an error for each restored operation that lacks a guard of the record, with the rule to
  * add. A rule that sets the same field to any value is enough, unless the record has it already.
- * Both inputs have the same fields and settings. */
+ * If `record` is NULL, each restored operation needs a rule for it alone. Both inputs have the same
+ * fields and settings. */
 void restored_guards_check(struct arena *a, const struct toolkit_inputs *target,
 	const struct toolkit_inputs *newest, const struct json *record,
 	struct toolkit_diagnostics *ret);
-
-/* Names the first restored operations and counts the others. Returns NULL if there are none. */
-const char *restored_operations_describe(
-	struct arena *a, const struct toolkit_inputs *target, const struct toolkit_inputs *newest);
 
 #endif

@@ -532,30 +532,38 @@ static void a_restored_scope_keeps_its_groups_in_any_order_of_the_files(void **s
 	}
 }
 
-static void an_entry_without_a_record_gets_a_warning(void **state UNUSED)
+static void an_entry_without_a_record_needs_a_rule_for_each_restored_operation(void **state UNUSED)
 {
-	static const char warning[] = "check the guards of the operations that it brings back: "
-				      "POST /t/refunds";
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct json *history = json_array(a);
+	static const char refusal[] = "POST /t/refunds: would come back";
+	static const char *const others[] = { "", "{'match':'*','scopes':['read']}" };
 
-	first_release(a, false);
-	release(REFUND, RULE);
-	release(ORDERS, rules(""));
-	json_foreach (entry, served_status(s, "history")) {
-		struct json *copy = json_dup(a, entry);
+	for (size_t i = 0; i < ARRAY_LEN(others); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct json *history = json_array(a);
 
-		json_remove(copy, "guards");
-		json_add(history, copy);
+		first_release(a, i % 2);
+		const char *old = release(REFUND, RULE);
+
+		release(ORDERS, rules(others[i]));
+		json_foreach (entry, served_status(s, "history")) {
+			struct json *copy = json_dup(a, entry);
+
+			json_remove(copy, "guards");
+			json_add(history, copy);
+		}
+		served_put(s, "API", "store",
+			arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
+		assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+		assert_error(refusal);
+		assert_false(roll_back());
+		assert_error(refusal);
+		edit(rules(i % 2 ? "{'match':'new','optional':true,'scopes':['admin']}"
+				 : "{'match':'POST /refunds','optional':true,'hidden':false}"));
+		assert_true(roll_back());
+		/* A rollback that has begun is not refused afterwards. */
+		edit(rules(""));
+		assert_string_equal(running(), old);
 	}
-	served_put(s, "API", "store",
-		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
-	assert_true(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
-	assert_non_null(strstr(output, warning));
-	assert_true(roll_back());
-	assert_non_null(strstr(output, warning));
-	sharing_settle(s);
-	served_says(s, "RolledBack", warning);
 }
 
 static void a_rollback_is_checked_even_if_the_newest_documents_are_lost(void **state UNUSED)
@@ -709,7 +717,8 @@ int main(void)
 		cmocka_unit_test(
 			the_printed_rule_combines_those_of_tags_prefixes_and_the_operation),
 		cmocka_unit_test(a_restored_scope_keeps_its_groups_in_any_order_of_the_files),
-		cmocka_unit_test(an_entry_without_a_record_gets_a_warning),
+		cmocka_unit_test(
+			an_entry_without_a_record_needs_a_rule_for_each_restored_operation),
 		cmocka_unit_test(a_rollback_names_an_operation_that_needs_further_scopes),
 		cmocka_unit_test(a_rollback_is_checked_even_if_the_newest_documents_are_lost),
 		cmocka_unit_test(a_rollback_leaves_no_guarded_operation_to_a_route),
