@@ -41,7 +41,7 @@ BEGIN {
 	may["gateway/copy"] = "lib/json/json.h"
 	may["gateway/shared"] = "lib/base gateway/core"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/http/header.h"
-	may["gateway/nginx"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/shared gateway/hook/hook.h lib/base lib/json lib/x509 lib/api/host.h"
+	may["gateway/nginx"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/shared gateway/hook/hook.h lib/base lib/json lib/x509 lib/api/host.h lib/api/gateway_pod.h"
 	may["cli/manifests"] = "lib/base lib/json lib/yaml lib/api lib/conf lib/plan compiler api-svc security-svc ratelimit-svc gateway/core"
 	may["cli/toolkit"] = "lib/base lib/json lib/yaml lib/api compiler cli/manifests gateway/core"
 	may["cli/gateway-local"] = "lib/base lib/json lib/yaml lib/api lib/plan compiler cli/manifests api-svc gateway/core gateway/launcher/settings.h"

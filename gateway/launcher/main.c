@@ -11,6 +11,7 @@
 #include "gateway/launcher/settings.h"
 #include "gateway/launcher/stage.h"
 #include "gateway/launcher/supervise.h"
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -138,6 +139,8 @@ int main(int argc, char **argv)
 		return local_exec(argv);
 	if (argc > at + 1 || (argc > at && argv[at][0] == '-'))
 		return misuse();
+	if (run == serve)
+		(void)fputs(GATEWAY_START_LINE, stderr);
 	if (argc == at && run != print_help && run != print_version &&
 		(s.members_dir || (access(s.contract, F_OK) != 0 && access(s.bundle, F_OK) == 0)))
 		return stage_compile_and_run(&s, run);

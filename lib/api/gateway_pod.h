@@ -12,6 +12,9 @@
 /* The start of the container's name. The container is listed after any sidecar backends. */
 #define GATEWAY_CONTAINER_PREFIX "mgw"
 
+/* Every gateway's log begins with this line, so a log without it has been rotated. */
+#define GATEWAY_START_LINE "gateway: starting\n"
+
 enum {
 	GATEWAY_METRICS_PORT = 9797,
 };

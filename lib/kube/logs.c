@@ -1,5 +1,7 @@
 #include "lib/kube/logs.h"
 
+#include <stdio.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
@@ -102,6 +104,11 @@ static bool line_deliver(void *arg, const char *text, size_t n, struct err *err)
 	return log->all->fn(log->arg, rest.at, rest.n, err);
 }
 
+static bool part_is_start(enum kube_log_part part)
+{
+	return part == KUBE_LOG_START || part == KUBE_LOG_PREVIOUS_START;
+}
+
 void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -116,12 +123,13 @@ void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_
 	path = path_begin(a, request.path);
 	path_query(&path, "container", log->container);
 	path_query(&path, "timestamps", "true");
-	if (part == KUBE_LOG_START)
+	if (part_is_start(part))
 		path_query(&path, "limitBytes", arena_printf(a, "%d", START_BYTES));
 	else
 		path_query(&path, "sinceTime",
 			*log->last ? log->last : clock_rfc3339(a, since_s * 1000));
-	path_query(&path, "previous", part == KUBE_LOG_PREVIOUS ? "true" : NULL);
+	if (part == KUBE_LOG_PREVIOUS || part == KUBE_LOG_PREVIOUS_START)
+		path_query(&path, "previous", "true");
 	path_query(&path, "follow", part == KUBE_LOG_FOLLOW ? "true" : NULL);
 	request.path = path.ptr;
 	log->part = part;
@@ -142,7 +150,7 @@ static void start_take(struct kube_log *log, struct span text)
 	const struct span stamp = span_before(text, ' ');
 
 	if (text.n > 0 && line_check(span_before(text, '\n'), &log->err) && stamp.n < STAMP_BYTES)
-		memcpy(log->last, stamp.at, stamp.n);
+		(void)snprintf(log->last, sizeof(log->last), "%.*s", (int)stamp.n, stamp.at);
 }
 
 /* Delivers the lines that have arrived. Returns false if the read has ended or failed. */
@@ -156,7 +164,7 @@ static bool log_take(struct kube_log *log)
 	/* Keep the previous read's error until this read has a response or has ended. */
 	if (x->status != 0 || x->done)
 		log->err = x->err;
-	if (log->part == KUBE_LOG_START) {
+	if (part_is_start(log->part)) {
 		if (x->done)
 			start_take(log, (struct span){ x->body.ptr, x->body.n });
 		return !x->done;

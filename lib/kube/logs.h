@@ -20,6 +20,7 @@ enum kube_log_part {
 	KUBE_LOG_CURRENT,
 	KUBE_LOG_FOLLOW, /* the current one, until the container or the connection ends */
 	KUBE_LOG_START,	 /* only the first timestamp of the current one; no line is delivered */
+	KUBE_LOG_PREVIOUS_START, /* the same for the previous one */
 };
 
 /* Creates an empty set of logs. fn receives the lines of all of them; if it fails, the read of that

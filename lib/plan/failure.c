@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -192,7 +193,8 @@ const char *failure_last_event(const struct world_list *events)
 static const char *crash_message(
 	struct arena *a, struct ref pod, const char *container, const struct json *end)
 {
-	const char *log = failure_tail(a, failure_plain(a, member_text(end, "message")));
+	const char *output = text_after(member_text(end, "message"), GATEWAY_START_LINE);
+	const char *log = failure_tail(a, failure_plain(a, output));
 	const char *remedy =
 		arena_printf(a, "see kubectl logs -n %s %s -c %s", pod.ns, pod.name, container);
 

@@ -3,11 +3,16 @@
 #include "cli/apictl/cli/since.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/kube/logs.h"
 #include "lib/plan/members.h"
+
+enum {
+	MAX_START_LINE_DELAY_S = 5, /* from a container's start to its first line */
+};
 
 struct pod_reader {
 	const struct pods *pods;
@@ -16,6 +21,7 @@ struct pod_reader {
 	struct kube_log *start; /* reads when the log begins; NULL if that is known or not needed */
 	const char *started_at; /* of the container; may be NULL */
 	bool reads_previous;	/* reading the log from before a restart; the current one follows */
+	bool reads_previous_start; /* the current log is complete, so `start` reads that one */
 	bool is_listed;
 };
 
@@ -105,17 +111,35 @@ static struct pod_reader *reader_add(struct pods *p, const struct object *pod, b
 	return r;
 }
 
-/* Takes the result of r->start. A gateway that has had no call has an empty log,
- * which begins with its container. */
-static void reader_take_start(struct pods *p, struct pod_reader *r)
+/* Returns when the log of r->start begins. A gateway prints a line at its start, so an empty log
+ * has just been rotated, and reaches back only to now. */
+static int64_t reader_start_time(const struct pods *p, const struct pod_reader *r)
 {
+	const struct clock_ops clock = clock_real();
 	const char *stamp = kube_log_last_time(r->start);
-	const char *first = stamp ? stamp : r->started_at;
 	int64_t time_s;
 
+	if (stamp && since_time_parse(p->cli->arena, stamp, &time_s))
+		return time_s;
+	return clock.now_ms(clock.self) / 1000;
+}
+
+/* Takes the result of r->start. If the log begins with its container, the log from before a restart
+ * extends it. */
+static void reader_take_start(struct pods *p, struct pod_reader *r)
+{
+	const int64_t time_s = reader_start_time(p, r);
+	int64_t started_s;
+
+	if (r->reads_previous && !r->reads_previous_start && r->started_at &&
+		since_time_parse(p->cli->arena, r->started_at, &started_s) &&
+		time_s <= started_s + MAX_START_LINE_DELAY_S) {
+		r->reads_previous_start = true;
+		kube_log_read(r->start, KUBE_LOG_PREVIOUS_START, 0);
+		return;
+	}
 	r->start = NULL;
-	if (first && since_time_parse(p->cli->arena, first, &time_s) &&
-		time_s > p->latest_start.time_s) {
+	if (time_s > p->latest_start.time_s) {
 		p->latest_start.source = &r->source;
 		p->latest_start.time_s = time_s;
 	}
@@ -214,7 +238,9 @@ bool pods_turn(struct pods *p, int timeout_ms)
 
 	kube_logs_turn(p->logs, timeout_ms);
 	vec_foreach (struct pod_reader *, r, &p->list) {
-		if (r->start && !reader_is_reading(r) && !kube_log_error(r->start)) {
+		/* If the previous log is lost or empty, the current one's time remains. */
+		if (r->start && !reader_is_reading(r) &&
+			(r->reads_previous_start || !kube_log_error(r->start))) {
 			reader_take_start(p, r);
 			reader_begin(p, r);
 		} else if (!r->start && r->reads_previous && !reader_is_reading(r)) {

@@ -169,5 +169,6 @@ def a_log_that_nobody_reads_stops_no_worker(world, _):
     assert 0 < lost < asked
     gateway.stop()
     with open(reader, "rb") as log:
+        assert log.readline() == b"gateway: starting\n"
         lines = [json.loads(line) for line in log]
     assert all(line["status"] == 200 for line in lines) and len(lines) <= asked - lost

@@ -267,19 +267,38 @@ test_both_say_how_far_back_the_logs_reach() {
 	# warning COMMAND API SINCE
 	warning() { { "$apictl" "$1" "$2" --since "$3" >/dev/null; } 2>&1 | grep ^warning || true; }
 	started=$(date -u -d '2 hours ago' +%FT%TZ)
-	for name in replaced rotated; do api "$name"; done
+	for name in replaced rotated emptied; do api "$name"; done
 	pod replaced replaced-1 "state: {running: {startedAt: '$started'}}"
-	: >"$TMP/replaced-1.mgwreplaced"
+	echo "${started%Z}.000000000Z gateway: starting" >"$TMP/replaced-1.mgwreplaced"
+	pod emptied emptied-1 "state: {running: {startedAt: '$started'}}"
+	: >"$TMP/emptied-1.mgwemptied"
 	pod rotated rotated-1 "state: {running: {startedAt: '2020-01-01T00:00:00Z'}}"
 	log rotated-1.mgwrotated 7200 "$(call a 200)"
 	for command in top logs; do
 		same "warning: the log of pod default/replaced-1 reaches back only to $started, so earlier calls may be missing; to see who has called before, run apictl usage replaced" \
 			"$(warning "$command" replaced 30d)"
 		warning "$command" rotated 3h | grep 'rotated-1 reaches back only'
+		warning "$command" emptied 1h | grep 'emptied-1 reaches back only'
 		same '' "$(warning "$command" replaced 1h)$(warning "$command" rotated 1h)"
 	done
 	same 'replaced since TIME, 1 pod: no calls in the logs, which reach back only to TIME' "$(top replaced --since 30d)"
 	same "$started" "$("$apictl" top replaced --since 30d -o json | jq -r .logsBegin)"
+}
+
+test_a_restart_leaves_a_gap_only_if_one_of_its_logs_is_incomplete() {
+	local restart=$((EPOCHSECONDS - 600)) file=restarted-1.mgwrestarted
+	has_gap() { "$apictl" top restarted --since 1h -o json 2>/dev/null | jq 'has("logsBegin")'; }
+	api restarted
+	pod restarted restarted-1 "state: {running: {startedAt: '$(date -u -d "@$restart" +%FT%TZ)'}}, lastState: {terminated: {exitCode: 137}}"
+	date -u -d "@$restart" '+%FT%T.%NZ gateway: starting' >"$TMP/$file"
+	same true "$(has_gap)"
+	: >"$TMP/$file.previous"
+	same true "$(has_gap)"
+	log "$file.previous" 7200 "$(call a 200)"
+	same false "$(has_gap)"
+	: >"$TMP/$file"
+	log "$file" 60 "$(call b 200)"
+	same true "$(has_gap)"
 }
 
 test_top_and_logs_of_pods_stay_with_kubectl() {

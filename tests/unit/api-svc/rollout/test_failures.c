@@ -26,7 +26,8 @@ static struct served *with_pod(struct arena *a, const char *hash, const char *co
 	return s;
 }
 
-#define CRASH "'lastState':{'terminated':{'exitCode':3,'message':'one\\ntwo\\n'}}"
+#define CRASH                                                                                      \
+	"'lastState':{'terminated':{'exitCode':3,'message':'gateway: starting\\none\\ntwo\\n'}}"
 
 static void a_crash_is_shown_with_its_last_lines(void **state UNUSED)
 {
