@@ -21,6 +21,9 @@ struct http {
 	CURLM *multi; /* keeps the connections of requests that yield */
 	struct http_options options;
 	char error_text[CURL_ERROR_SIZE];
+	/* With limits_silence: the bytes that the request has transferred, and since when. */
+	curl_off_t transferred;
+	int64_t silent_since_us;
 };
 
 struct http *http_new(const struct http_options *o)
@@ -75,6 +78,21 @@ static size_t on_header(char *line, size_t size, size_t n, void *arg)
 	if (len > 0 && len <= MAX_HEADER && r->headers.n < MAX_HEADERS)
 		vec_add(r->body.arena, &r->headers, arena_dupn(r->body.arena, line, len));
 	return size * n;
+}
+
+/* libcurl calls this at least once a second. Its own limit on low speed averages over several
+ * seconds, so it would give up late. */
+static int on_progress(void *arg, curl_off_t expected UNUSED, curl_off_t received,
+	curl_off_t planned UNUSED, curl_off_t sent)
+{
+	struct http *h = arg;
+	const int64_t now_us = clock_real().monotonic_us(NULL);
+
+	if (received + sent != h->transferred) {
+		h->transferred = received + sent;
+		h->silent_since_us = now_us;
+	}
+	return now_us - h->silent_since_us > h->options.timeout_ms * 1000LL;
 }
 
 const char *http_header(const struct http_response *r, const char *name)
@@ -132,6 +150,21 @@ static curl_mime *form_with_file(CURL *c, const struct http_request *q)
 	return form;
 }
 
+static void set_timeout(struct http *h, const struct http_request *q)
+{
+	const long timeout_ms = q->timeout_ms ? q->timeout_ms : h->options.timeout_ms;
+
+	if (!h->options.limits_silence || q->timeout_ms || timeout_ms == 0) {
+		curl_easy_setopt(h->curl, CURLOPT_TIMEOUT_MS, timeout_ms);
+		return;
+	}
+	h->transferred = 0;
+	h->silent_since_us = clock_real().monotonic_us(NULL);
+	curl_easy_setopt(h->curl, CURLOPT_NOPROGRESS, 0L);
+	curl_easy_setopt(h->curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+	curl_easy_setopt(h->curl, CURLOPT_XFERINFODATA, h);
+}
+
 static void request_prepare(struct http *h, const struct http_request *q, struct http_response *r)
 {
 	const long half_ms = h->options.timeout_ms / 2;
@@ -147,8 +180,7 @@ static void request_prepare(struct http *h, const struct http_request *q, struct
 	/* Connecting includes the TLS handshake, and parsing all trusted certificates. */
 	curl_easy_setopt(
 		c, CURLOPT_CONNECTTIMEOUT_MS, half_ms > MIN_CONNECT_MS ? half_ms : MIN_CONNECT_MS);
-	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS,
-		(long)(q->timeout_ms ? q->timeout_ms : h->options.timeout_ms));
+	set_timeout(h, q);
 	curl_easy_setopt(c, CURLOPT_USERAGENT, h->options.agent);
 	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(c, CURLOPT_WRITEDATA, &r->body);
@@ -168,6 +200,10 @@ static bool failure_explain(const struct http *h, const struct http_request *q, 
 				  : curl_easy_strerror(code);
 
 	r->is_untrusted = code == CURLE_PEER_FAILED_VERIFICATION;
+	r->is_silent = code == CURLE_ABORTED_BY_CALLBACK;
+	if (r->is_silent)
+		return err_set(err, ERR_TIMEOUT, "%s has sent nothing for %d ms", q->whom,
+			h->options.timeout_ms);
 	if (r->body.overflow)
 		return err_set(
 			err, ERR_UNAVAILABLE, "%s sent more than %zu bytes", q->whom, r->body.max);

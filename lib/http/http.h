@@ -15,13 +15,14 @@ struct http;
 
 /* The strings are not copied, so they must outlive the client. */
 struct http_options {
-	const char *agent; /* User-Agent */
-	int timeout_ms;	   /* for a whole request; connecting gets half, but at least 2 s */
-	size_t max_body;   /* the maximum size of a response's body */
-	const char *ca;	   /* PEM certificates to trust besides the system's, or NULL */
-	bool insecure;	   /* accepts any certificate */
-	bool gives_way;	   /* inside a fiber, yield while waiting (lib/base/fiber.h) */
-	int block_ms;	   /* block this long before yielding, since resuming takes time */
+	const char *agent;   /* User-Agent */
+	int timeout_ms;	     /* for a whole request; connecting gets half, but at least 2 s */
+	bool limits_silence; /* timeout_ms instead begins anew whenever bytes are transferred */
+	size_t max_body;     /* the maximum size of a response's body */
+	const char *ca;	     /* PEM certificates to trust besides the system's, or NULL */
+	bool insecure;	     /* accepts any certificate */
+	bool gives_way;	     /* inside a fiber, yield while waiting (lib/base/fiber.h) */
+	int block_ms;	     /* block this long before yielding, since resuming takes time */
 };
 
 struct http_request {
@@ -50,6 +51,7 @@ struct http_response {
 	long status;
 	struct str body;
 	struct vec headers; /* the raw lines (char *); see http_header */
+	bool is_silent;	    /* the request failed because of limits_silence */
 	bool is_untrusted;  /* the request failed because of the server's certificate */
 };
 

@@ -66,7 +66,7 @@ static const struct flag_row rows[] = {
 
 	{ "token-type", 't', TEXT(token_type), "TYPE", "token type for get-keys: JWT or OAUTH" },
 	{ "http-request-timeout", 0, NUMBER(http_request_timeout), "MS",
-		"how long a portal may take to respond; 0: no limit" },
+		"how long a portal may be silent; 0: no limit" },
 	{ "export-directory", 0, TEXT(export_directory), "FOLDER", "where exports are written" },
 
 	{ "oas", 0, TEXT(oas), "FILE", "OpenAPI document: a file or a URL" },

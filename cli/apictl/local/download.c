@@ -14,6 +14,7 @@ const char *download_document(struct arena *a, const char *url, bool is_insecure
 {
 	struct http_options options = { .agent = "apictl/" APIM_VERSION,
 		.timeout_ms = FETCH_MS,
+		.limits_silence = true,
 		.max_body = max_bytes,
 		.insecure = is_insecure };
 	const struct http_request q = {

@@ -129,6 +129,9 @@ static bool fail_unreachable(const struct portal *p, const struct http_request *
 	struct url url;
 	const char *host = url_parse(a, q->url, &url) ? url.host : "HOST";
 
+	if (r->is_silent)
+		return add_remedy(err,
+			"try again, or wait longer with 'apictl set --http-request-timeout=MS'");
 	/* Match only a part of libcurl's message, because its wording differs between releases. */
 	if (r->is_untrusted && strstr(err->msg, "subject name"))
 		return add_remedy(err,
@@ -372,9 +375,10 @@ static bool get_timeout(const struct config *c, int *ret, struct err *err)
 bool portal_connect(struct cli *cli, const struct args *args, const char *environment,
 	struct portal *ret, struct err *err)
 {
-	struct http_options options = {
-		.agent = "apictl/" APIM_VERSION, .max_body = MAX_BODY, .insecure = args->insecure
-	};
+	struct http_options options = { .agent = "apictl/" APIM_VERSION,
+		.limits_silence = true,
+		.max_body = MAX_BODY,
+		.insecure = args->insecure };
 	const struct json *settings;
 	struct config c;
 

@@ -1,3 +1,7 @@
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
@@ -110,6 +114,68 @@ static void http_without_tls_needs_leave(void **state)
 	assert_false(r.is_untrusted);
 }
 
+#define SLOW_BODY "twenty-five bytes, slowly"
+
+/* Starts a server whose one response takes 2.5 seconds. */
+static struct http_script slow_server_start(void)
+{
+	static const char head[] = "HTTP/1.1 200 OK\r\nContent-Length: 25\r\n\r\n";
+	struct sockaddr_in at = { .sin_family = AF_INET, .sin_addr = { htonl(INADDR_LOOPBACK) } };
+	socklen_t n = sizeof(at);
+	const int listener = socket(AF_INET, SOCK_STREAM, 0);
+
+	assert_return_code(bind(listener, (struct sockaddr *)&at, n), 0);
+	assert_return_code(listen(listener, 1), 0);
+	assert_return_code(getsockname(listener, (struct sockaddr *)&at, &n), 0);
+	const pid_t pid = fork();
+
+	if (pid == 0) {
+		const int fd = accept(listener, NULL, NULL);
+
+		(void)send(fd, head, strlen(head), MSG_NOSIGNAL);
+		for (const char *c = SLOW_BODY; *c; c++) {
+			(void)usleep(100 * 1000);
+			(void)send(fd, c, 1, MSG_NOSIGNAL);
+		}
+		(void)sleep(60); /* until http_stop */
+		_exit(0);
+	}
+	(void)close(listener);
+	return (struct http_script){ pid, ntohs(at.sin_port) };
+}
+
+static bool ask_within(struct arena *a, struct http_script server, int timeout_ms,
+	bool limits_silence, struct err *err)
+{
+	AUTO(http_auto)
+	struct http *h = http_new(&(struct http_options){
+		.timeout_ms = timeout_ms, .limits_silence = limits_silence, .max_body = 64 });
+	const struct http_request q = { .whom = "the server",
+		.url = arena_printf(a, "http://127.0.0.1:%d/path", server.port),
+		.plain_http = true };
+	struct http_response r;
+	const bool ok = http_ask(a, h, &q, &r, err);
+
+	http_stop(&server);
+	assert_int_equal(r.is_silent, !ok && limits_silence);
+	return ok;
+}
+
+static void a_limit_on_silence_lets_a_steady_download_finish(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct http_step stalled = {
+		.expect = "GET", .status = 200, .body = "half", .silent = true
+	};
+	struct err err;
+
+	assert_true(ask_within(a, slow_server_start(), 2000, true, &err));
+	assert_false(ask_within(a, slow_server_start(), 300, false, &err));
+	assert_false(ask_within(a, http_play(&stalled, 1), 100, true, &err));
+	assert_int_equal(err.code, ERR_TIMEOUT);
+	assert_string_equal(err.msg, "the server has sent nothing for 100 ms");
+}
+
 struct turns {
 	struct arena *a;
 	int port;
@@ -166,6 +232,7 @@ int main(void)
 		cmocka_unit_test(headers_are_found_and_joined),
 		cmocka_unit_test(response_that_is_too_large_is_refused),
 		cmocka_unit_test(http_without_tls_needs_leave),
+		cmocka_unit_test(a_limit_on_silence_lets_a_steady_download_finish),
 		cmocka_unit_test(others_have_their_turn_while_a_fiber_waits),
 	};
 
