@@ -227,6 +227,13 @@ def members(n: int, is_edited: bool) -> Folder:
     return Folder([*listed, manifest("SharedGateway", "team", {})])
 
 
+def hosts(n: int, is_edited: bool) -> Folder:
+    """Ten members are served at every host, as with the domains of customers."""
+    domains = [f"customer-{i}.shop.example" for i in range(n)]
+    listed = [m | {"spec": m["spec"] | {"hosts": domains}} for m in members(10, is_edited).objects[:-1]]
+    return Folder([*listed, manifest("SharedGateway", "team", {"hosts": [{"name": name} for name in domains]})])
+
+
 def namespaces(n: int, is_edited: bool) -> Folder:
     folder = Folder([], apis(n, is_edited).documents)
     for name in names(n):
@@ -261,5 +268,6 @@ USUAL_SIZES: dict[Dimension, int] = {
     apis_that_share_5000_consumers: 4,
     apis: 50,
     members: 10,
+    hosts: 10,
     namespaces: 100,
 }

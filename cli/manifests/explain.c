@@ -48,7 +48,7 @@ static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct j
 /* Returns the answer of a member's gateway to a call that does not reach the member, or NULL. */
 static struct json *host_answer(struct arena *a, const struct inputs *in, const char *host)
 {
-	const struct host_selection s = hosts_select(in, &in->api.hosts, host);
+	const struct host_selection s = hosts_select(a, hosts_table(in, &in->api.hosts), host);
 	const char *reason = arena_printf(a, "the API is not served at %s; spec.hosts has", host);
 	int status = 404;
 

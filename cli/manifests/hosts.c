@@ -22,8 +22,7 @@ static struct vec list_of(const struct inputs *in, const struct vec *assumed)
 	return list;
 }
 
-struct host_selection hosts_select(
-	const struct inputs *in, const struct vec *assumed, const char *host)
+const struct host_table *hosts_table(const struct inputs *in, const struct vec *assumed)
 {
 	struct arena *a = in->arena;
 	const struct vec list = list_of(in, assumed);
@@ -32,6 +31,12 @@ struct host_selection hosts_select(
 
 	vec_add(a, &root.base, arena_dup(a, "/"));
 	host_table_add(table, in->name, NULL, member_paths_write(a, &root), table);
+	return table;
+}
+
+struct host_selection hosts_select(
+	struct arena *a, const struct host_table *table, const char *host)
+{
 	return host_table_select(
 		a, table, &(struct host_request){ .host = span_of(host), .target = span_of("/") });
 }

@@ -6,9 +6,12 @@
 
 struct inputs;
 
-/* Returns the selection for a call to `host`, whose `member` is set if it reaches the API. If the
- * API's SharedGateway is not known, it is assumed to list the names in `assumed`. */
+/* Returns the table of the API's SharedGateway, with the API as its only member. If that gateway is
+ * not known, it is assumed to list the names in `assumed`. */
+const struct host_table *hosts_table(const struct inputs *in, const struct vec *assumed);
+
+/* Returns the selection for a call to `host`, whose `member` is set if it reaches the API. */
 struct host_selection hosts_select(
-	const struct inputs *in, const struct vec *assumed, const char *host);
+	struct arena *a, const struct host_table *table, const char *host);
 
 #endif

@@ -88,30 +88,35 @@ static void types_compare(struct reader *r, const struct version *old, const str
 			name);
 }
 
+/* Returns NULL if the API has its own pods. */
+static const struct host_table *table_of(const struct version *v, const struct vec *assumed)
+{
+	return v->shared_gateway ? hosts_table(v->resolved, assumed) : NULL;
+}
+
 /* Returns what happens to calls to a host. For a wildcard, it asks for a name that no list can
  * have. */
 static struct host_selection host_select(
-	const struct version *v, const struct vec *assumed, const char *host)
+	struct arena *a, const struct host_table *t, const char *host)
 {
-	if (!v->shared_gateway)
+	if (!t)
 		return (struct host_selection){ 0 };
 	if (host_is_wildcard(host))
-		host = arena_printf(v->resolved->arena, "_%s", host + 1);
-	return hosts_select(v->resolved, assumed, host);
+		host = arena_printf(a, "_%s", host + 1);
+	return hosts_select(a, t, host);
 }
 
-static bool host_is_served(const struct version *v, const struct vec *assumed, const char *host)
+static bool host_is_served(struct arena *a, const struct host_table *t, const char *host)
 {
-	return host_select(v, assumed, host).member != NULL;
+	return host_select(a, t, host).member != NULL;
 }
 
 /* Returns whether calls to a host reach the API, either directly or after a redirect. */
-static bool host_leads_to_api(const struct version *v, const char *host)
+static bool host_leads_to_api(struct arena *a, const struct host_table *t, const char *host)
 {
-	const struct vec *own = &v->resolved->api.hosts;
-	const char *target = host_select(v, own, host).redirect_to;
+	const char *target = host_select(a, t, host).redirect_to;
 
-	return host_is_served(v, own, target ? target : host);
+	return host_is_served(a, t, target ? target : host);
 }
 
 static void redirects_compare(
@@ -120,10 +125,12 @@ static void redirects_compare(
 	if (!old->shared_gateway || old->resolved->api.hosts.n == 0)
 		return;
 	const struct vec listed = gateways_spec(old->resolved, old->shared_gateway).listed_hosts;
+	const struct host_table *was = table_of(old, &old->resolved->api.hosts);
+	const struct host_table *now = table_of(fresh, &fresh->resolved->api.hosts);
 
 	vec_foreach (const struct host *, host, &listed)
-		if (host->redirect_to && host_leads_to_api(old, host->name) &&
-			!host_leads_to_api(fresh, host->name))
+		if (host->redirect_to && host_leads_to_api(r->a, was, host->name) &&
+			!host_leads_to_api(r->a, now, host->name))
 			reader_refuse(r, "HostRemoved",
 				api_place(r->a, fresh, arena_printf(r->a, "host %s", host->name)),
 				"the host no longer redirects to the API; keep its redirect to %s in the SharedGateway until its callers have moved",
@@ -139,8 +146,10 @@ static void hosts_compare(struct reader *r, const struct version *old, const str
 		vec_add(r->a, &both, host);
 	vec_foreach (char *, host, after)
 		vec_add(r->a, &both, host);
+	const struct host_table *was = table_of(old, &both), *now = table_of(fresh, &both);
+
 	vec_foreach (const char *, host, before)
-		if (host_is_served(old, &both, host) && !host_is_served(fresh, &both, host))
+		if (host_is_served(r->a, was, host) && !host_is_served(r->a, now, host))
 			reader_refuse(r, "HostRemoved",
 				api_place(r->a, fresh, arena_printf(r->a, "host %s", host)),
 				"the API is no longer served at %s; keep that host in the API and in its SharedGateway until its callers have moved",

@@ -8,6 +8,10 @@
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 
+enum {
+	MAX_PATHS_BYTES = 16 * 1024 * 1024, /* far more than the member's Secret can hold */
+};
+
 /* A trie over decoded segments. */
 struct member_table {
 	struct map children; /* struct member_table * */
@@ -88,13 +92,14 @@ struct member_paths member_paths_of(struct arena *a, const struct contract *c)
 
 const char *member_paths_write(struct arena *a, const struct member_paths *paths)
 {
-	const char *text = "";
+	struct str text;
 
+	str_init(&text, a, MAX_PATHS_BYTES);
 	vec_foreach (const char *, path, &paths->base)
-		text = arena_printf(a, "%s%s\n", text, path);
+		str_addf(&text, "%s\n", path);
 	vec_foreach (const char *, host, &paths->hosts)
-		text = arena_printf(a, "%s%s\n", text, host);
-	return text;
+		str_addf(&text, "%s\n", host);
+	return text.ptr;
 }
 
 struct member_paths member_paths_read(struct arena *a, const char *text)
