@@ -272,6 +272,7 @@ static bool problem_is_certain(const struct inputs *in, const struct problem *p)
 static bool problem_is_missing_reference(const struct problem *p)
 {
 	return (str_eq(p->reason, REASON_SECURITY_NOT_FOUND) ||
+		       str_eq(p->reason, REASON_SHARED_GATEWAY_NOT_FOUND) ||
 		       str_eq(p->reason, REASON_POLICY_NOT_FOUND)) &&
 	       !strstr(p->message, "APIPolicy");
 }

@@ -11,7 +11,7 @@
 enum object_check {
 	OBJECTS_IGNORED,
 	OBJECTS_OPTIONAL, /* they are checked, and a missing one produces a note */
-	OBJECTS_COMPLETE, /* a missing Security, RateLimiting or plan produces a warning instead */
+	OBJECTS_COMPLETE, /* references.h warns of missing ones instead */
 };
 
 struct manifest_set {

@@ -93,7 +93,7 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 		&(struct explain_question){ call->method, call->target, &limits,
 			{ variable_get, &in->api }, call->is_audit ? audit_extend : NULL,
 			call->is_audit ? audit_new(c, in, &declared) : NULL,
-			in->api.shared_gateway != NULL },
+			in->api.shared_gateway != NULL, notes },
 		&diagnostics);
 	if (!result) {
 		report_print(a, &diagnostics);

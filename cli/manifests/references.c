@@ -125,11 +125,16 @@ void references_check_api(
 	struct reader *r, struct place place, const struct cluster *c, const struct inputs *in)
 {
 	const struct referrer from = { r, place, c, in->ns };
+	const char *gateway = in->api.shared_gateway;
 
 	securities_check(&from, &in->scan, names_in_spec(in, "security"));
 	limits_check(&from, &in->scan, names_in_spec(in, "rateLimits"));
 	vec_foreach (const struct api_plan *, plan, &in->api.portal.plans)
 		plan_check(&from, plan->name);
+	if (gateway && !cluster_get(c, (struct ref){ KIND_SHARED_GATEWAY, in->ns, gateway }))
+		reader_warn(r, "SharedGatewayNotFound", place,
+			"the files have no SharedGateway \"%.253s\"; add it, or correct spec.sharedGateway",
+			gateway);
 }
 
 void references_check_documents(

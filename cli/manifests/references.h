@@ -1,5 +1,6 @@
-/* `check --complete`: warns of the Securities, RateLimitings and plans that the files name but
- * lack. Built-in ones are exempt, and so are those of APIPolicies, which an administrator keeps. */
+/* `check --complete`: warns of the Securities, RateLimitings, plans and SharedGateways that the
+ * files name but lack. Built-in ones are exempt, and so are those of APIPolicies, which an
+ * administrator keeps. */
 #ifndef CLI_MANIFESTS_REFERENCES_H
 #define CLI_MANIFESTS_REFERENCES_H
 

@@ -47,7 +47,7 @@ static const char help[] =
 	"  toolkit check FILE|DIR|-... [--format text|json|sarif|github] [--strict] [--complete]\n"
 	"      say what is wrong with documents and which objects they name; files may be\n"
 	"        Kubernetes manifests; with --strict a warning fails, too; --complete warns of each\n"
-	"        Security, RateLimiting or plan that the files lack\n"
+	"        Security, RateLimiting, plan or SharedGateway that the files lack\n"
 	"  toolkit diff OLD NEW [--strict] [--format text|json|sarif|github]\n"
 	"        name the changes that break callers, and fail if there are any; OLD and NEW are\n"
 	"        documents, manifests, or folders with both\n"

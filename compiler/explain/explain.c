@@ -7,6 +7,7 @@
 
 #include "compiler/document/openapi.h"
 #include "compiler/explain/lines.h"
+#include "compiler/route/health.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "gateway/core/forward.h"
@@ -220,6 +221,10 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 		while (!str_eq(x.api->base_path, x.m->base_path))
 			x.api++;
 		model_explain(q, x, q->method ? &call : NULL, operations);
+		const char *note = health_note(&in->settings, x.m);
+
+		if (note && q->notes)
+			json_add_str(a, q->notes, note);
 		/* An overlay is the reason if it removed the call's method, or all of the path's
 		 * hidden methods. */
 		vec_foreach (const struct model_path *, p, &x.m->paths)

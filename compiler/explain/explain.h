@@ -16,7 +16,8 @@ struct explain_question {
 	/* Adds further members to the result for one operation. It may be NULL. */
 	void (*extend)(void *arg, const struct explained *subject, struct json *operation);
 	void *arg;
-	bool is_member; /* of a shared gateway */
+	bool is_member;	    /* of a shared gateway */
+	struct json *notes; /* a list that gets further notes; may be NULL */
 };
 
 /* Returns {operations: [{method, path, open, securities, settings}]}, with the settings of lines.h.

@@ -2,6 +2,7 @@
 
 #include "compiler/openapi/model.h"
 #include "compiler/setting/sign_in.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 
 #define BECAUSE_OF_PROBES                                                                          \
@@ -26,13 +27,18 @@ static struct place operation_place(const struct model_operation *op)
 	return op->route ? op->route->rule.place : op->item;
 }
 
+static const struct model_operation *named_operation_find(const struct model *m)
+{
+	const struct model_operation *exact = operation_find(m, "/health");
+
+	return exact ? exact : operation_find(m, "/health/*");
+}
+
 void health_check_coverage(const struct toolkit_settings *settings, struct model *m)
 {
 	if (!str_eq(m->base_path, ""))
 		return;
-	const struct model_operation *exact = operation_find(m, "/health");
-	const struct model_operation *named = exact ? exact : operation_find(m, "/health/*");
-	const struct model_operation *wildcard = operation_find(m, "/*");
+	const struct model_operation *named = named_operation_find(m);
 
 	if (settings->forwards_health) {
 		if (named && named->route && !model_operation_is_open(named))
@@ -41,7 +47,16 @@ void health_check_coverage(const struct toolkit_settings *settings, struct model
 				"or name a path below it, such as /health/db");
 	} else if (named) {
 		reader_warn(&m->reader, "Unreachable", operation_place(named), BECAUSE_OF_PROBES);
-	} else if (wildcard && wildcard->route && !wildcard->contract.fixed_response) {
-		reader_note(&m->reader, operation_place(wildcard), BECAUSE_OF_PROBES);
 	}
+}
+
+const char *health_note(const struct toolkit_settings *settings, struct model *m)
+{
+	const struct model_operation *wildcard = operation_find(m, "/*");
+
+	if (!str_eq(m->base_path, "") || settings->forwards_health || named_operation_find(m) ||
+		!wildcard || !wildcard->route || wildcard->contract.fixed_response)
+		return NULL;
+	return arena_printf(m->reader.a, "%s: " BECAUSE_OF_PROBES,
+		place_settle(&m->reader, operation_place(wildcard)).path);
 }

@@ -117,7 +117,7 @@ static const struct flag_row rows[] = {
 	{ "strict", 0, YES(strict),
 		"fail on warnings; when waiting, also wait for an external address" },
 	{ "complete", 0, YES(complete),
-		"warn of each Security, RateLimiting or plan that the files lack" },
+		"warn of missing Securities, RateLimitings and SharedGateways" },
 	{ "fail-on-breaking", 0, YES(fail_on_breaking),
 		"fail if the last release of a followed service breaks callers" },
 	{ "dry-run", 0, YES(dry_run), "show what would change, and change nothing" },

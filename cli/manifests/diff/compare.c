@@ -24,6 +24,14 @@ static struct map versions_index(struct arena *a, const struct vec *versions)
 	return index;
 }
 
+/* Names the API in each change, because several APIs may share a file. */
+static void changes_name_api(
+	struct arena *a, const char *name, const struct toolkit_diagnostics *changes)
+{
+	vec_foreach (struct toolkit_diagnostic *, d, &changes->list)
+		d->path = arena_printf(a, "API %s%s%s", name, *d->path ? ", " : "", d->path);
+}
+
 static void versions_compare(struct arena *a, const struct version *before,
 	const struct version *after, struct toolkit_diagnostics *ret)
 {
@@ -37,6 +45,9 @@ static void versions_compare(struct arena *a, const struct version *before,
 	if (unreadable.errors > 0)
 		return;
 	toolkit_diff(scratch, &old.inputs, &fresh.inputs, &changes, NULL);
+	if (after->ref.name || before->ref.name)
+		changes_name_api(
+			scratch, after->ref.name ? after->ref.name : before->ref.name, &changes);
 	reader_add_all(&r, &changes, true);
 	address_compare(a, &old, &fresh, ret);
 	lockouts_warn(a, &old, &fresh, ret);

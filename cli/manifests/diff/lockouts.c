@@ -1,6 +1,7 @@
 #include "cli/manifests/diff/lockouts.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "cli/manifests/apis.h"
 #include "cli/manifests/diff/security_edits.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/openapi/reader.h"
@@ -16,6 +17,33 @@ static struct place object_place(
 
 	return (struct place){ .path = arena_printf(
 				       a, "%s %s, %s", kind, shared ? shared : name, part) };
+}
+
+/* Returns the file with the API's Security or RateLimiting of this name, or NULL. */
+static const char *object_file(const struct version *v, enum kind kind, const char *name)
+{
+	const char *shared = api_policy_object(name);
+	struct ref ref = { kind, shared ? v->cluster->system_ns : v->resolved->ns,
+		shared ? shared : name };
+	struct vec found = manifests_find(&v->set->index, ref);
+
+	ref.ns = NULL;
+	if (found.n == 0)
+		found = manifests_find(&v->set->index, ref);
+	return found.n > 0 ? ((const struct manifest *)found.at[found.n - 1])->file : NULL;
+}
+
+/* Returns a reader for the object's own file. A file gets only one diagnostic for each code and
+ * place, so an edit is reported once, however many APIs use the object. */
+static struct reader object_reader(struct reader r, const struct version *old,
+	const struct version *fresh, enum kind kind, const char *name)
+{
+	const char *file = object_file(fresh, kind, name);
+
+	if (!file)
+		file = object_file(old, kind, name);
+	r.document = file ? file : "";
+	return r;
 }
 
 static void states_compare(struct reader *r, const struct inputs *old, const struct inputs *fresh)
@@ -136,20 +164,24 @@ static void limit_compare(const struct limit_pair *l)
 			"was removed, so all callers share one counter; check that they stay below the limit together");
 }
 
-static void limits_compare(struct reader *r, const struct inputs *old, const struct inputs *fresh)
+static void limits_compare(struct reader r, const struct version *old, const struct version *fresh)
 {
 	struct policies before, after;
 
-	policies_complete(r->a, old->policies, &before);
-	policies_complete(r->a, fresh->policies, &after);
+	policies_complete(r.a, old->resolved->policies, &before);
+	policies_complete(r.a, fresh->resolved->policies, &after);
 	/* A token can name any limit of an application or a subscription. */
 	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
-		vec_foreach (const struct policy *, p, &before.lists[list])
-			if (list != POLICY_RESOURCE ||
-				toolkit_names_contain(&fresh->scan.tiers, p->name))
-				limit_compare(&(struct limit_pair){ r, p,
-					policies_get(&after, list, p->name),
-					list == POLICY_SUBSCRIPTION });
+		vec_foreach (const struct policy *, p, &before.lists[list]) {
+			if (list == POLICY_RESOURCE &&
+				!toolkit_names_contain(&fresh->resolved->scan.tiers, p->name))
+				continue;
+			struct reader own =
+				object_reader(r, old, fresh, KIND_RATE_LIMITING, p->name);
+
+			limit_compare(&(struct limit_pair){ &own, p,
+				policies_get(&after, list, p->name), list == POLICY_SUBSCRIPTION });
+		}
 }
 
 void lockouts_warn(struct arena *a, const struct version *old, const struct version *fresh,
@@ -160,8 +192,12 @@ void lockouts_warn(struct arena *a, const struct version *old, const struct vers
 	if (!old->resolved || !fresh->resolved)
 		return;
 	states_compare(&r, old->resolved, fresh->resolved);
-	for (size_t i = 0; i < old->inputs.n_securities; i++)
-		if (security_find(&fresh->inputs, old->inputs.securities[i].name))
-			security_edits_warn(&r, old, fresh, old->inputs.securities[i].name);
-	limits_compare(&r, old->resolved, fresh->resolved);
+	for (size_t i = 0; i < old->inputs.n_securities; i++) {
+		const char *name = old->inputs.securities[i].name;
+		struct reader own = object_reader(r, old, fresh, KIND_SECURITY, name);
+
+		if (security_find(&fresh->inputs, name))
+			security_edits_warn(&own, old, fresh, name);
+	}
+	limits_compare(r, old, fresh);
 }

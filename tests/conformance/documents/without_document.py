@@ -173,7 +173,7 @@ def an_open_route_gives_health_to_the_application(world, _, fields):
     assert "/health" not in check(alone)
     with served(world, behind_ingress := folder(ingressHostname="shop.example")) as gateway:
         assert targets(gateway)[0] == "/health", "no proxy probes a laptop"
-    assert "the gateway answers /health itself" in check(behind_ingress)
+    assert "/health" not in check(behind_ingress)
     route = {"path": "/health", "methods": ["GET"]}
     # The test of a build must not need the backend, and the route's guards apply.
     with served(

@@ -591,7 +591,7 @@ test_diff_reads_the_fields_of_an_api() {
 		generated new "$edit"
 		fails_with 1 "$text" toolkit diff old new --strict
 	done <<'END'
-s,/orders/v1,/orders/v2,|new/api.yaml: spec.basePath: the base path changed
+s,/orders/v1,/orders/v2,|new/api.yaml: API orders, spec.basePath: the base path changed
 s/Version: v1/Version: v2/|title or version changed
 s/Version: v1/Version: v2/|set spec.publishedVersion of the API to "v1"
 s/\[staff\]/[partner]/|paths./orders.post: needs other credentials

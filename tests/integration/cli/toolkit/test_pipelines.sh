@@ -74,6 +74,8 @@ test_complete_files_have_each_security_limit_and_plan() {
 	{
 		object API shop '{backends: [{url: "http://b"}], security: [customers], rateLimits: [burst], portal: {plans: [{name: Gold}]},
 			routes: [{path: /*}, {path: /admin/*, security: [staff], rateLimits: [10kPerMin]}]}'
+		object API member '{sharedGateway: edge, backends: [{url: "http://b"}], routes: [{path: /*, open: true}]}'
+		object SharedGateway edge '{}'
 		object API followed '{definition: {fromService: app}, basePath: /app, publishedVersion: v1, security: [default-security-jwt]}'
 		object API described '{definition: {configmapName: described}, backends: [{url: "http://b"}], basePath: /d}'
 		echo "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: described}, data: {a.yaml: '{openapi: 3.0.0, info: {title: D, version: v1},
@@ -102,8 +104,35 @@ s/10kPerMin/ten/|PolicyNotFound
 s/Unlimited/ten/|PolicyNotFound
 s/Unlimited/pro/|PolicyNotFound
 s/Gold/golf/|PlanNotFound
+s/sharedGateway: edge/sharedGateway: egde/|SharedGatewayNotFound
 s/plan: pro/plan: por/|PlanNotFound
 END
+}
+
+test_diff_names_each_api_and_reports_a_shared_object_once() {
+	local name
+	cd "$(mktemp -d -p "$TMP")" || return
+	mkdir old
+	for name in shop stock; do
+		object API "$name" '{backends: [{url: "http://b"}], security: [customers], routes: [{path: /*, open: false}, {path: /a}]}' >"old/$name.yaml"
+	done
+	object Security customers "{type: apiKey, consumers: [{name: acme, plan: pro, keySha256: [$(printf 'a%063d' 0)]}]}" >old/customers.yaml
+	object RateLimiting pro '{type: subscription, requestCount: {limit: 500}, timeUnit: day}' >old/plans.yaml
+	cp -r old new
+	sed -i 's/limit: 500/limit: 50/; s/a000/b000/; s|path: /a|&, open: true|' new/*
+	expect 'new/customers.yaml Security customers, consumer acme
+new/plans.yaml RateLimiting pro, calls
+new/shop.yaml API shop, spec.routes[1]
+new/stock.yaml API stock, spec.routes[1]' jq -r '[.diagnostics[] | "\(.file) \(.path)"] | sort[]' <(apictl diff old new --format json)
+}
+
+test_only_explain_notes_that_a_route_for_all_paths_lacks_health() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	object API web '{ingressHostname: web.test, backends: [{url: "http://b"}], routes: [{path: /*, open: true}]}' >web.yaml
+	fails grep /health <(apictl check web.yaml 2>&1)
+	fails_with 0 'spec.routes[0]: the gateway answers /health itself' apictl explain -f web.yaml
+	sed -i 's/ingressHostname: web.test, //' web.yaml
+	fails grep /health <(apictl explain -f web.yaml 2>&1)
 }
 
 test_check_finds_what_a_shared_gateway_refuses() {
