@@ -452,6 +452,10 @@ class Model:
         self.revoke_all(application)
         self.remember_blocks(application)
 
+    def transfer_must_choose(self, application, owner):
+        """An administrator who gives an application to another person must decide on its credentials."""
+        return owner != application.owner and application.owner not in self.suspended
+
     def transfer(self, application, owner, keeps_credentials):
         """Returns whether the credentials are revoked. `keeps_credentials` is None if the request leaves that open."""
         moves = owner != application.owner

@@ -580,9 +580,11 @@ def transfer(h, name, person, keep):
     secrets = application.secrets
     h.sign_in(ADMINISTRATOR, ["admins"])
     query = {"owner": person} | ({} if keeps == "default" else {"keepCredentials": keeps})
-    response = h.portal.ask(
-        ADMINISTRATOR, "POST", f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner", **query
-    )
+    path = f"/api/am/admin/v0.16/applications/{h.ids[application]}/change-owner"
+    if keeps == "default" and h.model.transfer_must_choose(application, person):
+        h.portal.ask(ADMINISTRATOR, "POST", path, expect=(409,), **query)
+        return
+    response = h.portal.ask(ADMINISTRATOR, "POST", path, **query)
     is_revoked = h.model.transfer(application, person, {"true": True, "false": False}.get(keeps))
     for credential in application.credentials:
         h.callers[credential].owner = person

@@ -146,6 +146,7 @@ void rest_application_update(struct txn *t)
 static bool transfer_request_check(struct txn *t)
 {
 	const struct web_request *r = t->request;
+	const char *keep = web_get(&r->query, "keepCredentials");
 	struct err ignored;
 	const struct json *body = json_parse(t->arena, r->body, r->body_n, &ignored);
 
@@ -166,34 +167,39 @@ static bool transfer_request_check(struct txn *t)
 			return false;
 		}
 	}
+	if (keep && !str_eq(keep, "true") && !str_eq(keep, "false")) {
+		fault_reply(t, 400, "keepCredentials is \"%.50s\": use true or false", keep);
+		return false;
+	}
 	return true;
 }
 
-/* Decides whether a transfer revokes the credentials. By default, it does so if they leave a
- * suspended owner, because the suspension would no longer apply to the keys that this owner knows.
- */
+/* Decides whether a transfer to `owner` revokes the credentials. The former owner knows them, so a
+ * request must choose, unless that owner keeps access anyway. Credentials that leave a suspended
+ * owner are revoked by default, because the suspension would no longer apply to them. */
 static bool transfer_revokes(
 	struct txn *t, const struct application *app, const char *owner, bool *ret)
 {
 	const char *keep = web_get(&t->request->query, "keepCredentials");
 	const struct json *suspension;
 
-	if (str_eq(keep, "true") || str_eq(keep, "false")) {
-		*ret = str_eq(keep, "false");
+	*ret = str_eq(keep, "false");
+	if (keep || str_eq(owner, app->owner))
 		return true;
-	}
-	if (keep) {
-		fault_reply(t, 400, "keepCredentials is \"%.50s\": use true or false", keep);
-		return false;
-	}
 	/* The cache may lack a suspension that another replica has just written. */
 	if (!txn_get(t,
 		    (struct ref){
 			    KIND_CONFIG_MAP, t->portal->ns, suspension_object(t, app->owner) },
 		    &suspension))
 		return false;
-	*ret = suspension && !str_eq(owner, app->owner);
-	return true;
+	*ret = suspension != NULL;
+	if (suspension || (!owner_group(app->owner) && owner_includes(app->owner, &t->caller) &&
+				  owner_includes(owner, &t->caller)))
+		return true;
+	fault_reply(t, 409,
+		"keepCredentials is missing, and %s may know the keys of application \"%s\": send false to revoke them, or true to keep them valid",
+		owner_text(t->arena, app->owner), app->name);
+	return false;
 }
 
 void rest_application_transfer(struct txn *t)
@@ -203,13 +209,15 @@ void rest_application_transfer(struct txn *t)
 	bool revokes = false;
 	struct json *item;
 
-	if (!application_load_to_change(t, &app) || !transfer_request_check(t) ||
-		!transfer_revokes(t, &app, owner, &revokes))
+	if (!application_load_to_change(t, &app) || !transfer_request_check(t))
 		return;
 	const struct application before = app;
 	const bool moves = !str_eq(owner, app.owner);
 
-	if (moves && (!application_transfer(t, &app, owner) || !blocked_owners_add(t, &before)))
+	if (moves && !application_transfer(t, &app, owner))
+		return;
+	if (!transfer_revokes(t, &before, owner, &revokes) ||
+		(moves && !blocked_owners_add(t, &before)))
 		return;
 	if (revokes && !application_revoke_credentials(t, &app))
 		return;

@@ -1,6 +1,6 @@
 // The owner of an application, a person or a group, and its contact address.
 import { confirmation, decide, form } from './action.js';
-import { el, facts, select, show, soft } from './dom.js';
+import { choiceCard, el, facts, select, show, soft } from './dom.js';
 import { ask, get, portal, store } from './server.js';
 
 const GROUP = 'group:';
@@ -47,51 +47,47 @@ async function customerNamed(owner) {
 	throw new Error(`Nobody has signed in as “${owner}”. ${remedy}`);
 }
 
-// Returns {view, keeps()}. Whoever knows a key can use it after a transfer, so the keys of a suspended owner are revoked unless the user objects.
+// Returns {view, keeps()}. Either choice can do harm, so the form cannot be sent until the user has chosen.
 // customer is the new owner, if the page knows that row of Customers.
 function credentialsField({ owner, suspensionReason }, customer) {
-	const revocation = el('input', {
-		type: 'checkbox',
-		checked: Boolean(suspensionReason),
-		onchange: showEffect,
-	});
-	const effect = el('p', { 'aria-live': 'polite' });
-	function showEffect() {
-		effect.className =
-			customer?.suspension || (suspensionReason && !revocation.checked) ? 'bad' : '';
-		if (customer?.suspension)
-			show(
-				effect,
-				revocation.checked && 'Its keys, secrets and tokens are revoked. ',
-				`The new owner is suspended, so all its calls are refused until a publisher resumes ${ownerText(customer.owner)}.`,
-			);
-		else if (revocation.checked)
-			show(
-				effect,
-				'Its keys, secrets and tokens are revoked within 5 seconds. Its subscriptions stay, and the new owner must create new keys.',
-			);
-		else
-			show(
-				effect,
-				suspensionReason
-					? `Its keys work again within 5 seconds, also for ${ownerText(owner)}, who is suspended.`
-					: 'Its keys stay valid, also for anybody who already knows them.',
-			);
-	}
-	showEffect();
-	return {
-		keeps: () => !revocation.checked,
-		view: el(
-			'div',
-			{ class: 'panel' },
-			el(
-				'label',
-				{ class: 'check' },
-				revocation,
-				`Revoke its keys${suspensionReason ? `, because ${ownerText(owner)} is suspended` : ''}`,
-			),
-			effect,
+	const option = (value, title, effect, style = 'soft') =>
+		choiceCard({ name: 'keepCredentials', value, required: true }, [
+			el('strong', {}, title),
+			el('div', { class: style }, effect),
+		]);
+	const view = el(
+		'fieldset',
+		{ class: 'choices' },
+		el('legend', {}, 'Keys, secrets and tokens'),
+		option(
+			'false',
+			'Revoke its keys',
+			'They end within 5 seconds. Its subscriptions stay, and the new owner must create new keys.',
 		),
+		suspensionReason
+			? option(
+					'true',
+					'Keep its keys',
+					`The suspension no longer stops them, so ${ownerText(owner)} can use them again.`,
+					'bad',
+				)
+			: option(
+					'true',
+					'Keep its keys',
+					'They stay valid, even for anybody who already knows them.',
+				),
+	);
+	return {
+		keeps: () => view.querySelector(':checked').value,
+		view: [
+			view,
+			customer?.suspension &&
+				el(
+					'p',
+					{ class: 'bad' },
+					`The new owner is suspended, so all its calls are refused until a publisher resumes ${ownerText(customer.owner)}.`,
+				),
+		],
 	};
 }
 

@@ -265,6 +265,7 @@ def transfer_follows_a_rename_and_splits_the_bill(person: Person, till: Subscrip
     is_refused(person, "it is now named")
     person.see("Till 2", "h1")
     fill(person, "New owner", "ann" + Keys.ENTER)
+    person.click("Keep its keys", "dialog//label")
     person.click("Transfer", "dialog//button")
     person.see("rename this one first", "dialog")
     person.close_dialogs()
@@ -275,6 +276,7 @@ def transfer_follows_a_rename_and_splits_the_bill(person: Person, till: Subscrip
     person.picture("rename")
     before = time.gmtime(time.time() - 1)
     fill(person, "New owner", "ann" + Keys.ENTER)
+    person.click("Keep its keys", "dialog//label")
     person.confirm()
     person.see("ann", "dd")
     for count, moment in ((3, before), (4, time.gmtime())):
@@ -379,7 +381,7 @@ def second_suspend_keeps_the_first_reason(person: Person) -> None:
     person.go(f"/auth/password?to=/devportal/applications/{application}/settings")
     person.sign_in()
     fill(person, "New owner", "cat" + Keys.ENTER)
-    assert "stay valid" not in person.see("refused until a publisher resumes cat", "dialog").text
+    person.see("refused until a publisher resumes cat", "dialog")
     person.picture("transfer-to-a-suspended-person")
 
 

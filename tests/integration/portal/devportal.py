@@ -606,10 +606,12 @@ def transfer(person: Person) -> None:
     person.click("Cancel", "button")
     save_contact("ann@example.com")
     begin("ann")
+    person.click("Keep its keys", "dialog//label")
     assert "Give Scanner to ann?" in person.confirm()
     begin("ann@example.com")
     person.see("That is the address of the user “ann”")
     begin("bob")
+    person.click("Keep its keys", "dialog//label")
     person.confirm()
     assert person.driver.find_element(By.CSS_SELECTOR, "input[type=email]").get_attribute("value") == "bob@example.com"
     person.click("Customers", "nav/a")

@@ -308,12 +308,15 @@ def route_takes_a_free_path(person: Person, v2: str) -> None:
 def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
     """Begins on a page of the API. The command calls it with an API key."""
 
-    def transfer(owner: str) -> str:
+    def transfer(owner: str, choice: str) -> None:
         person.go(f"{application}/settings")
         person.see("New owner", "label").find_element(By.TAG_NAME, "input").send_keys(owner, Keys.ENTER)
-        person.see("Revoke its keys", "dialog")
+        dialog = person.see(choice, "dialog")
+        person.click("Transfer", "dialog//button")
+        assert dialog.get_attribute("open") and not dialog.find_elements(By.CSS_SELECTOR, ":checked")
+        person.click(choice, "dialog//label")
         person.picture(f"transfer-to-{owner}")
-        return person.confirm()
+        person.confirm()
 
     def becomes(status: int) -> None:
         person.wait(f"status {status}", lambda _: terminal(command)[0] == status, 0.5)
@@ -322,13 +325,13 @@ def transfer_does_what_its_dialog_says(person: Person, command: str) -> None:
         person.see(APPLICATION, "section[@aria-label='Your access']//a").get_attribute("href").removeprefix(PORTAL)
     )
     user_create("leaver")
-    assert "Its keys stay valid" in transfer("leaver")
+    transfer("leaver", "Keep its keys")
     person.click("Customers", "nav/a")
     person.click("Suspend", "tr[contains(., 'leaver')]//button")
     person.write("dialog textarea", "Has left.")
     assert "its keys, secrets and tokens are revoked" in person.confirm()
     becomes(403)
-    assert "Its keys, secrets and tokens are revoked" in transfer("admin")
+    transfer("admin", "Revoke its keys")
     becomes(401)
 
 

@@ -108,6 +108,7 @@ def team_keeps_the_application(person: Person, api: str, client: str) -> None:
     person.click("Create", "button")
     person.tab("Settings")
     person.click("Transfer", "button")
+    person.click("Keep its keys", "dialog//label")
     assert "Give Scanner to team sales?" in person.confirm()
     person.see("all its members share")
     person.go(application)

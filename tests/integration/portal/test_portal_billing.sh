@@ -48,7 +48,7 @@ rest() { curl -sS --fail-with-body -X "$1" -b "$TMP/jar" -H "Origin: $url" -H 'X
 # subscribe OWNER PLAN: sets $application, $subscription and $key.
 subscribe() {
 	application=$(rest POST am/store/v1/applications '{"name": "till"}' | jq -er .applicationId)
-	rest POST "am/admin/v0.16/applications/$application/change-owner?owner=$1"
+	rest POST "am/admin/v0.16/applications/$application/change-owner?owner=$1&keepCredentials=true"
 	subscription=$(rest POST am/store/v1/subscriptions "$(rest GET am/store/v1/apis |
 		jq --arg id "$application" --arg plan "$2" '{applicationId: $id, apiId: .list[0].id, throttlingPolicy: $plan}')" | jq -er .subscriptionId)
 	key=$(rest POST "am/store/v1/applications/$application/api-keys/PRODUCTION/generate" | jq -er .apikey)

@@ -345,8 +345,9 @@ static void mail_and_contact_of_a_team_skip_people_without_access(void **state)
 	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "\"lacksRecipient\":true"));
 
 	ask(s, "POST",
-		arena_printf(
-			s->a, "/api/am/admin/v0.16/applications/%s/change-owner?owner=pat", app),
+		arena_printf(s->a,
+			"/api/am/admin/v0.16/applications/%s/change-owner?owner=pat&keepCredentials=true",
+			app),
 		NULL);
 	assert_non_null(strstr(ask(s, "GET", list, NULL).text, "\"contact\":\"pat@example.com\""));
 }

@@ -68,6 +68,42 @@ static void a_transfer_refuses_an_unclear_choice_about_credentials(void **state)
 	assert_int_equal(ask(s, "POST", path, "{}").status, 200);
 }
 
+static void a_transfer_must_choose_if_the_former_owner_loses_access(void **state)
+{
+	static const struct {
+		const char *from, *to;
+		const char *sender; /* an administrator who is a member of shop */
+		int status;
+	} cases[] = {
+		{ "ann", "bob", "ada", 409 },
+		{ "ann", "ada", "ada", 409 },
+		{ "ann", "group:shop", "ada", 409 },
+		{ "ann", "bob", "ann", 409 },
+		{ "ann", "group:lab", "ann", 409 },
+		{ "group:shop", "ann", "ann", 409 },
+		{ "group:shop", "group:lab", "ann", 409 },
+		{ "ann", "group:shop", "ann", 200 },
+		{ "ann", "ann", "ada", 200 },
+	};
+	struct scene *s = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		as_member(s, "ann", "shop");
+		const char *id = create(
+			s, arena_printf(s->a, "{'name':'till%zu','owner':'%s'}", i, cases[i].from));
+
+		as_member(s, cases[i].sender, "shop");
+		scene_caller.role = ROLE_ADMIN;
+		const struct answer answer = transfer(s, id, cases[i].to);
+
+		assert_int_equal(answer.status, cases[i].status);
+		assert_int_equal(str_starts(answer.description, "keepCredentials is missing"),
+			answer.status == 409);
+		assert_string_equal(text_of(below(s, "GET", id, "", NULL).json, "owner"),
+			answer.status == 409 ? cases[i].from : cases[i].to);
+	}
+}
+
 static void a_transfer_to_the_same_owner_revokes_on_request(void **state)
 {
 	struct scene *s = *state;
@@ -167,7 +203,7 @@ static void a_transfer_keeps_the_keys_and_only_administrators_undo_it(void **sta
 	assert_true(has_event(s, "application.transferred"));
 	assert_int_equal(transfer(s, id, "ann").status, 403);
 	as("admin", ROLE_ADMIN);
-	assert_int_equal(transfer(s, id, "bob").status, 200);
+	assert_int_equal(transfer(s, id, "bob&keepCredentials=true").status, 200);
 	as_member(s, "bob", "");
 	assert_string_equal(
 		text_of(below(s, "GET", id, "/keys/PRODUCTION", NULL).json, "consumerSecret"),
@@ -265,7 +301,11 @@ static void a_transfer_replaces_the_former_owners_address(void **state)
 				       cases[i].contact));
 		subscribe(s, id, api);
 		as("admin", ROLE_ADMIN);
-		assert_int_equal(transfer(s, id, cases[i].owner).status, 200);
+		assert_int_equal(
+			transfer(s, id,
+				arena_printf(s->a, "%s&keepCredentials=true", cases[i].owner))
+				.status,
+			200);
 		application_decode(
 			s->a, indexer_get(s->portal.applications, s->a, "wso2", id), &app);
 		subscription = app.subscriptions.at[0];
@@ -326,6 +366,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(a_transfer_refuses_an_unclear_choice_about_credentials),
+		SCENE_TEST(a_transfer_must_choose_if_the_former_owner_loses_access),
 		SCENE_TEST(a_transfer_to_the_same_owner_revokes_on_request),
 		SCENE_TEST(members_share_an_application_and_its_creator_can_leave),
 		SCENE_TEST(a_name_alone_finds_only_the_callers_own),
