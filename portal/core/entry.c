@@ -139,6 +139,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.category = json_get_str(spec, "category"),
 		.state = STATE_PUBLISHED,
 		.visibility = visibility_of(spec),
+		.lacks_visibility = !json_get(spec, "visibility"),
 		.roles = json_texts(a, json_get(spec, "roles")),
 		.approval = json_get_bool(spec, "approval", false),
 		.policies = json_texts(a, json_get(spec, "policies")),
@@ -218,6 +219,15 @@ struct json *entry_settings(struct arena *a, const struct entry *e)
 		visibility_name(e->visibility), json_of_texts(a, &e->roles), e->approval,
 		e->sunset_s > 0 ? clock_date(a, e->sunset_s) : "",
 		e->successor ? e->successor : "");
+}
+
+struct json *entry_restrictions(struct arena *a, const struct entry *import)
+{
+	struct entry e = *import;
+
+	if (e.lacks_visibility && !json_get(e.overrides, "audience"))
+		e.visibility = VISIBLE_TO_ALL;
+	return entry_settings(a, &e);
 }
 
 struct json *entry_declaration(struct arena *a, const struct entry *e)

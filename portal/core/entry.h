@@ -52,6 +52,7 @@ struct entry {
 	/* A retired entry is also created or blocked, so not even a direct link shows it. */
 	bool is_page_hidden;
 	enum visibility visibility;
+	bool lacks_visibility;		 /* its project names none, so it is VISIBLE_SIGNED_IN */
 	struct vec roles;		 /* const char *, used with VISIBLE_TO_ROLES */
 	bool approval;			 /* subscriptions need a publisher's approval */
 	struct vec policies;		 /* const char *: subscription tiers, never empty */
@@ -104,6 +105,10 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e);
 /* Returns the settings that publishers can override: {audience: {visibility, roles}, approval,
  * sunset, successor}. The last two may be "". */
 struct json *entry_settings(struct arena *a, const struct entry *e);
+
+/* Returns the entry_settings with which an import restricts its API. Its audience counts only if
+ * the project or a publisher has chosen it. */
+struct json *entry_restrictions(struct arena *a, const struct entry *import);
 
 /* Returns entry_settings with the further member "state". */
 struct json *entry_declaration(struct arena *a, const struct entry *e);

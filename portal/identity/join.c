@@ -29,14 +29,14 @@ static struct json *import_settings(struct arena *a, const struct record *r)
 {
 	const struct json *override = json_get(r->entry->overrides, "audience");
 	const struct json *chosen = json_get(override, "value");
-	struct json *settings = entry_settings(a, r->entry);
+	struct json *settings = entry_restrictions(a, r->entry);
 
 	if (!r->is_hidden)
 		return settings;
 	if (!chosen)
 		chosen = json_get(override, "restriction");
 	if (!chosen)
-		chosen = json_get(entry_settings(a, r->entry->record), "audience");
+		chosen = json_get(entry_restrictions(a, r->entry->record), "audience");
 	json_set(a, settings, "audience", json_dup(a, chosen));
 	return settings;
 }
@@ -100,7 +100,7 @@ static void project_replace(struct txn *t, const struct record *import, const st
 		return;
 	record_copy_project(t, &r, import);
 	/* Importing the same restrictions again leaves a publisher's later changes alone. */
-	if (!json_equal(settings, entry_settings(t->arena, api->record)))
+	if (!json_equal(settings, entry_restrictions(t->arena, api->record)))
 		record_restrict(t, &r, settings);
 	/* CREATED is a project's default, and must not withdraw a published API. */
 	if (import->entry->state != STATE_CREATED)

@@ -55,10 +55,13 @@ static struct json *names_normalize(struct arena *a, const struct json *v)
 	return json_len(list) > 0 ? list : NULL;
 }
 
+/* Returns NULL if the project names no visibility. */
 static const char *visibility_of(const struct project *p)
 {
 	const char *word = json_get_str(p->api, "visibility");
 
+	if (str_empty(word))
+		return NULL;
 	if (str_eq_nocase(word, "restricted"))
 		return "roles";
 	return str_eq_nocase(word, "private") ? "signedIn" : "public";

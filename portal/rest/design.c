@@ -156,7 +156,8 @@ void rest_api_copy(struct txn *t)
 		return;
 	}
 	sketch_version(t->arena, &p, version);
-	record_copy_audience(t->arena, &r, &p);
+	if (!e->lacks_visibility || e->visibility != VISIBLE_SIGNED_IN)
+		record_copy_audience(t->arena, &r, &p);
 	if (intake(t, &p, e->approval ? INTAKE_NEW_WITH_APPROVAL : INTAKE_NEW, &r))
 		intake_reply(t, &r, &p, 201);
 }

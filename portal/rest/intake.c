@@ -109,9 +109,10 @@ static void api_restrict(struct txn *t, struct record *r)
 {
 	const struct entry *api = r->entry;
 	const struct entry import = record_as_entry(t, r);
-	const struct json *settings = entry_settings(t->arena, &import);
+	const struct json *settings = entry_restrictions(t->arena, &import);
 
-	if (api->join == JOIN_NONE || !json_equal(settings, entry_settings(t->arena, api->record)))
+	if (api->join == JOIN_NONE ||
+		!json_equal(settings, entry_restrictions(t->arena, api->record)))
 		record_restrict(t, r, settings);
 }
 
@@ -164,7 +165,7 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 		return false;
 	if (!(e ? record_open(t, e, ret)
 		: record_new(t, project_name(p), project_version(p), ret)) ||
-		!record_set_project(t, ret, p) || !context_is_free(t, ret, project_name(p)))
+		!record_import_project(t, ret, p) || !context_is_free(t, ret, project_name(p)))
 		return false;
 	if (how == INTAKE_NEW_WITH_APPROVAL)
 		json_set_bool(t->arena, ret->spec, "approval", true);

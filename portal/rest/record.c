@@ -291,12 +291,20 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 	size_t n;
 	const char *archive = project_write(t->arena, p, &n);
 
+	if (!json_get(spec, "visibility"))
+		json_set_str(t->arena, spec, "visibility", json_get_str(r->spec, "visibility"));
 	project_put(t, r, spec, base64_encode(t->arena, archive, n));
 	return restrictions_are_valid(t, p) && tiers_exist(t, spec) &&
 	       check_size(t, spec, "the OpenAPI document",
 		       "shorten descriptions and examples, or split the API") &&
 	       check_size(t, r->new_project_map, "the project",
 		       "remove what the portal does not need from Docs, Image and libs");
+}
+
+bool record_import_project(struct txn *t, struct record *r, struct project *p)
+{
+	json_remove(r->spec, "visibility");
+	return record_set_project(t, r, p);
 }
 
 void record_copy_project(struct txn *t, struct record *r, const struct record *from)

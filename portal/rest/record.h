@@ -51,8 +51,12 @@ bool record_new(
  * a built project would overwrite the stored files. */
 bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_CHECK;
 
-/* Replaces the project and the spec that is derived from it. The lifecycle state is unchanged. */
+/* Replaces the project with an edited one, and the spec that is derived from it. The lifecycle
+ * state is unchanged, and so is the visibility if the project names none. */
 bool record_set_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
+
+/* Works like record_set_project for a new import, which inherits no visibility. */
+bool record_import_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
 /* Does the same with the stored project of another record, which must have one. */
 void record_copy_project(struct txn *t, struct record *r, const struct record *from);

@@ -104,7 +104,7 @@ const struct json *sketch_api(struct txn *t, const struct json *fields, const st
 	api = json_prune(json_format(t->arena,
 		"{'id':{'providerName':%s,'apiName':%s,'version':%s},'description':'','type':'HTTP',"
 		"'context':%s,'contextTemplate':%s,'tags':[],'availableTiers':[{'name':'Unlimited'}],"
-		"'status':'CREATED','visibility':'public','transports':'http,https'}",
+		"'status':'CREATED','transports':'http,https'}",
 		t->caller.user, name, version, context, context));
 	copy_editable_fields(t->arena, api, fields);
 	return api;

@@ -10,6 +10,7 @@ FETCH_ANOTHER = "issued during a block"  # this refusal must have the status 401
 PUBLISHER, ADMINISTRATOR = "pat", "ada"
 TEAM_PUBLISHER, TEAM_NAMESPACE = "sam", "prod"
 NOBODY = "nobody"  # an audience: the group that has no members
+UNNAMED = "unnamed"  # instead of an import's audience: its project names no visibility
 EVERYBODY = "all"  # the group "*" of a scope
 UNLISTED = "unlisted"  # instead of a scope's group: neither the manifest nor the document lists the scope
 JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
@@ -88,6 +89,7 @@ class Entry:
     imported: Entry = None  # the import that has joined this document
     has_id_of_import: bool = False
     is_waiting: bool = False  # this import may still join by itself
+    names_audience: bool = True  # this import's project has a visibility
     is_edited: bool = False  # a publisher has stored a project for this document
     project_settings: tuple = None  # audience and approval, as this document's latest project has them
     project_path: str = None  # the base path of that project
@@ -98,6 +100,11 @@ class Entry:
 
     def setting(self, name):
         return self.chosen.get(name, stricter(self.declared[name], self.restrictions.get(name, self.declared[name])))
+
+    def restriction(self, name):
+        """Returns what this import imposes on the API that it joins. An audience that nobody has chosen restricts nobody."""
+        is_chosen = self.names_audience or name in self.restrictions or self.setting(name) != self.declared[name]
+        return self.setting(name) if is_chosen or name != "audience" else "public"
 
     def override(self, name, value):
         if value != self.setting(name):
@@ -563,7 +570,8 @@ class Model:
     def add_import(self, document, audience):
         """Returns the entry that holds the import."""
         namesakes = self.namesakes(document)
-        imported = Entry(document, DEFAULTS | {"audience": audience}, is_waiting=not namesakes)
+        declared = DEFAULTS | ({} if audience == UNNAMED else {"audience": audience})
+        imported = Entry(document, declared, is_waiting=not namesakes, names_audience=audience != UNNAMED)
         if self.joins_by_itself(document, namesakes):
             self.store_project(imported, namesakes[0])
             return namesakes[0]
@@ -581,20 +589,21 @@ class Model:
         entry.is_edited = True
         if entry.imported:
             entry.imported.document, entry.imported.declared = imported.document, imported.declared
+            entry.imported.names_audience = imported.names_audience
 
     def restrict(self, imported, entry):
         is_repeated = entry.has_project and entry.project_settings == (
-            imported.setting("audience"),
-            imported.setting("approval"),
+            imported.restriction("audience"),
+            imported.restriction("approval"),
         )
         for name in ["state"] if is_repeated else DEFAULTS:
-            value = imported.setting(name)
+            value = imported.restriction(name)
             if value == "CREATED" and (entry.has_project or entry.state != "PUBLISHED"):
                 continue
             if any(stricter(value, other) != other for other in (entry.setting(name), DEFAULTS[name])):
                 entry.chosen[name] = stricter(value, entry.setting(name))
                 entry.restrictions[name] = stricter(value, entry.restrictions.get(name, value))
-        entry.project_settings = imported.declared["audience"], False
+        entry.project_settings = imported.declared["audience"] if imported.names_audience else "public", False
         entry.project_path = imported.document.path
 
     def delete_import(self, entry):

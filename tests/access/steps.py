@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, Failure, audience_fields, group_name
 from history import DAY, PEOPLE, label
-from model import ADMINISTRATOR, NOBODY, PUBLISHER, TEAM_PUBLISHER, UNLISTED, Document, Image, Manifest
+from model import ADMINISTRATOR, NOBODY, PUBLISHER, TEAM_PUBLISHER, UNLISTED, UNNAMED, Document, Image, Manifest
 from portal import PUBLISHING, SITE, STORE
 
 APIS = ["staging/hr", "prod/hr", "prod/canteen"]
@@ -404,25 +404,17 @@ def decide(h, entry, *request, **query):
     return is_allowed
 
 
-@step(6, TITLES, VERSIONS, AUDIENCES, PATHS)
+@step(6, TITLES, VERSIONS, [*AUDIENCES, UNNAMED], PATHS)
 def import_api(h, title, version, audience, path="/a"):
     document = Document(title, version, h.cluster.base_path("prod/hr", Document(title, version, path)))
     require(all(e.api or (e.document.path, e.document.version) != (document.path, version) for e in h.model.entries))
     require(all(e.is_running for e in h.model.entries if e.is_listed and e.document.name == document.name))
     may_exist = any(e.has_project for e in h.model.namesakes(document))
-    created = h.portal.ask(
-        PUBLISHER,
-        "POST",
-        f"{PUBLISHING}/apis",
-        {
-            "name": title,
-            "version": version,
-            "context": document.path,
-            "visibility": {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED"),
-            "visibleRoles": audience_fields(audience)["roles"],
-        },
-        expect=(201, 409) if may_exist else (201,),
-    )
+    fields = {"name": title, "version": version, "context": document.path}
+    if audience != UNNAMED:
+        fields["visibility"] = {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED")
+        fields["visibleRoles"] = audience_fields(audience)["roles"]
+    created = h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis", fields, expect=(201, 409) if may_exist else (201,))
     require("id" in created)
     entry = h.model.add_import(document, audience)
     if not entry.api:

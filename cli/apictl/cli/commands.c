@@ -400,9 +400,9 @@ const struct command commands[] = {
 		.arguments = "FOLDER --oas=FILE",
 		.about = "create a project that a portal can import",
 		.more = "Without --oas, the API is named after the folder. The initial values of api.yaml come from\n"
-			"~/.wso2apictl/default_api.yaml. If that file does not exist, api.yaml gets `visibility:\n"
-			"public`, so anyone can see the published API. Change the value to `private` to require\n"
-			"sign-in. If the API runs on the cluster, spec.portal sets its visibility instead.\n\n"
+			"~/.wso2apictl/default_api.yaml. Only people who have signed in can see the published API,\n"
+			"unless you add `visibility: public` to api.yaml. If the API runs on the cluster, spec.portal\n"
+			"sets its visibility instead.\n\n"
 			"  apictl init online-store --oas=products_swagger.yaml --initial-state=PUBLISHED",
 	},
 	{

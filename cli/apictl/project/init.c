@@ -22,6 +22,7 @@ static const char readme[] =
 	"- `Meta-information/swagger.yaml`: the OpenAPI document\n"
 	"- `api_params.yaml`: values that differ between environments\n\n"
 	"`apictl import-api -f FOLDER -e ENV` imports it. With `status: PUBLISHED` in api.yaml others find it.\n"
+	"They must sign in, unless you add `visibility: public`.\n"
 	"`${NAME}` in these files is replaced by the environment variable.\n";
 
 static const char params[] =
@@ -260,7 +261,7 @@ static bool make_api(struct cli *cli, const struct args *args, const struct json
 	struct json *api = json_format(a,
 		"{'id':{'providerName':'admin','apiName':'','version':''},'description':'','type':'HTTP',"
 		"'context':'','contextTemplate':'','availableTiers':[{'name':'Unlimited'}],"
-		"'status':'CREATED','visibility':'public','transports':'http,https'}");
+		"'status':'CREATED','transports':'http,https'}");
 	const char *defaults_path;
 
 	if (!config_path(a, "default_api.yaml", &defaults_path, err) ||

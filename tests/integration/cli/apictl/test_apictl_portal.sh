@@ -399,7 +399,7 @@ test_errors_name_url_status_reason_and_remedy() {
 test_project_of_a_document() {
 	fresh
 	project
-	same 'id description type context contextTemplate availableTiers status visibility transports endpointConfig isDefaultVersion' \
+	same 'id description type context contextTemplate availableTiers status transports endpointConfig isDefaultVersion' \
 		"$(grep -o '^[a-zA-Z]*' online-store/Meta-information/api.yaml | paste -sd' ')"
 	same '["Online-Store", "v1.0.0", "/store/v1.0.0/v1.0.0", "/store/v1.0.0/{version}", "PUBLISHED", "{\"endpoint_type\":\"http\",\"production_endpoints\":{\"url\":\"http://products\",\"config\":null}}"]' \
 		"$(python3 -c 'import json, yaml; a = yaml.safe_load(open("online-store/Meta-information/api.yaml"))

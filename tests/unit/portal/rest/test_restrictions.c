@@ -53,6 +53,58 @@ static void import_restricts_its_api_before_and_after_the_deployment(void **stat
 	assert_false(outsider_sees(s, import(s, "v2", restricted)));
 }
 
+static bool visitor_sees(struct scene *s, const char *id)
+{
+	int status;
+
+	as(NULL, ROLE_NONE);
+	status = site(s, "GET", id, "", NULL).status;
+	as("admin", ROLE_ADMIN);
+	return status == 200;
+}
+
+static void only_an_explicitly_public_import_is_shown_to_visitors(void **state)
+{
+	struct scene *s = *state;
+	const char *unnamed = import(s, "v1", "");
+
+	assert_int_equal(
+		import_project(s, "overwrite=false", "Shop", "v1", "PUBLISHED").status, 200);
+	assert_false(visitor_sees(s, import(s, "v2", ",'visibility':''")));
+	as(NULL, ROLE_NONE);
+	assert_int_equal(
+		json_get_int(ask(s, "GET", "/api/am/store/v1/apis", NULL).json, "count", -1), 0);
+	assert_true(outsider_sees(s, unnamed));
+	assert_true(visitor_sees(s, import(s, "v3", ",'visibility':'PUBLIC'")));
+}
+
+static void an_import_without_a_visibility_restricts_no_api(void **state)
+{
+	static const char public[] = ",'visibility':'public'";
+	struct scene *s = *state;
+
+	lifecycle(s, copy(s, import(s, "v1", ""), "v2"), "Publish");
+	assert_true(visitor_sees(s, deploy(s, "prod", "v1", public)));
+	assert_true(visitor_sees(s, deploy(s, "test", "v2", public)));
+	deploy(s, "staging", "v3", public);
+	assert_true(visitor_sees(s, import(s, "v3", "")));
+	import(s, "v4", ",'visibility':'PRIVATE'");
+	assert_false(visitor_sees(s, deploy(s, "lab", "v4", public)));
+}
+
+/* Earlier releases stored "public" for a project that names no visibility. */
+static void an_edit_keeps_the_stored_visibility_of_an_import(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+	struct json *stored = json_dup(s->a, memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
+
+	json_set_str(s->a, json_sub(s->a, stored, "spec"), "visibility", "public");
+	store_slot(&s->memory.store, ref_of(stored))->json = stored;
+	assert_int_equal(api_ask(s, "PUT", id, "{'description':'Wages'}").status, 200);
+	assert_true(visitor_sees(s, id));
+}
+
 static void update_changes_the_groups_in_force(void **state)
 {
 	struct scene *s = *state;
@@ -177,6 +229,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(copy_has_the_restrictions_in_force),
 		SCENE_TEST(import_restricts_its_api_before_and_after_the_deployment),
+		SCENE_TEST(only_an_explicitly_public_import_is_shown_to_visitors),
+		SCENE_TEST(an_import_without_a_visibility_restricts_no_api),
+		SCENE_TEST(an_edit_keeps_the_stored_visibility_of_an_import),
 		SCENE_TEST(update_changes_the_groups_in_force),
 		SCENE_TEST(audience_that_cannot_be_read_is_refused),
 		SCENE_TEST(import_does_not_show_hidden_operations),
