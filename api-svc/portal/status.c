@@ -43,7 +43,9 @@ static struct json *document_status(
 		json_get_str(spec, "context"), json_get_str(spec, "title"),
 		json_get_str(spec, "version"), json_get_str(settings, "state"),
 		json_get_str(settings, "visibility"), json_get(settings, "roles"),
-		json_get_bool(settings, "approval", false), json_get(settings, "overriddenBy")));
+		json_is_true(json_get(settings, "approval")) ||
+			json_is_true(json_get(settings, "unoffered")),
+		json_get(settings, "overriddenBy")));
 }
 
 /* Joins the documents' distinct states, because a column of kubectl shows only one value. */

@@ -800,7 +800,7 @@ spec:
                         type: string
                     approval:
                       type: boolean
-                      description: Require a publisher to approve each subscription. Defaults to false.
+                      description: Require a publisher to approve each subscription. Defaults to false, unless the API has neither security nor portal.
                     scopeGroups:
                       type: object
                       description: >-

@@ -55,6 +55,11 @@ spec:
                   description: Who can see the API in the portal. The value "roles" restricts it to the groups in spec.roles.
                 roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The groups that can see the API if visibility is set to roles.}
                 approval: {type: boolean, description: Whether a publisher must approve each subscription.}
+                unoffered:
+                  type: boolean
+                  description: >-
+                    The API names neither security nor portal, or the project was not imported. Subscriptions need approval
+                    until the manifest or an import offers the API.
                 deprecated: {type: integer, format: int64, description: "When the API was deprecated, in Unix time."}
                 successor: {type: string, description: The PortalAPI in this namespace that replaces this one.}
                 sunset: {type: string, format: date, description: The day on which a deprecated API ends.}

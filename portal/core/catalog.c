@@ -319,15 +319,25 @@ static void absent_declare(struct arena *a, struct entry *e)
 	e->approval = json_get_bool(e->declared, "approval", false);
 }
 
+/* Returns whether a running API is offered by neither its manifest nor an import. */
+static bool running_is_unoffered(const struct entry *e)
+{
+	return e->api.name && e->is_unoffered && (e->join == JOIN_NONE || e->record->is_unoffered);
+}
+
 static void settings_apply(struct arena *a, struct entry *e)
 {
 	if (entry_is_absent(e))
 		absent_declare(a, e);
+	e->approval |= running_is_unoffered(e);
 	e->declared = entry_declaration(a, e);
 	if (e->record) {
 		overrides_read(a, e);
 		overrides_apply(a, e);
 	}
+	e->has_default_approval =
+		running_is_unoffered(e) &&
+		!json_is_true(json_path(e->overrides, "approval", "restriction", NULL));
 	/* The API may return with other restrictions. */
 	if (entry_is_absent(e))
 		entry_hide(e);

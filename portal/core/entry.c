@@ -142,6 +142,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.lacks_visibility = !json_get(spec, "visibility"),
 		.roles = json_texts(a, json_get(spec, "roles")),
 		.approval = json_get_bool(spec, "approval", false),
+		.is_unoffered = json_get_bool(spec, "unoffered", false),
 		.policies = json_texts(a, json_get(spec, "policies")),
 		.plans = json_len(json_get(spec, "plans")) > 0 ? json_get(spec, "plans") : NULL,
 		.tags = json_texts(a, json_get(spec, "tags")),

@@ -52,15 +52,17 @@ struct entry {
 	/* A retired entry is also created or blocked, so not even a direct link shows it. */
 	bool is_page_hidden;
 	enum visibility visibility;
-	bool lacks_visibility;		 /* its project names none, so it is VISIBLE_SIGNED_IN */
-	struct vec roles;		 /* const char *, used with VISIBLE_TO_ROLES */
-	bool approval;			 /* subscriptions need a publisher's approval */
-	struct vec policies;		 /* const char *: subscription tiers, never empty */
-	const struct json *plans;	 /* spec.plans of the PortalAPI, or NULL; see plans.h */
-	struct vec tags;		 /* const char * */
-	struct vec security;		 /* const char *: jwt, oauth, basic, apiKey */
-	const struct json *scopes;	 /* [{name, description, roles}] or NULL */
-	const struct json *limit;	 /* the rate limit that all operations share, or NULL */
+	bool lacks_visibility; /* its project names none, so it is VISIBLE_SIGNED_IN */
+	struct vec roles;      /* const char *, used with VISIBLE_TO_ROLES */
+	bool approval;	       /* subscriptions need a publisher's approval */
+	bool is_unoffered; /* spec.unoffered: this PortalAPI does not offer the API to anybody */
+	bool has_default_approval; /* only is_unoffered requires approval, and not of publishers */
+	struct vec policies;	   /* const char *: subscription tiers, never empty */
+	const struct json *plans;  /* spec.plans of the PortalAPI, or NULL; see plans.h */
+	struct vec tags;	   /* const char * */
+	struct vec security;	   /* const char *: jwt, oauth, basic, apiKey */
+	const struct json *scopes; /* [{name, description, roles}] or NULL */
+	const struct json *limit;  /* the rate limit that all operations share, or NULL */
 	const struct json *operations;	 /* spec.operations of the PortalAPI, or NULL */
 	struct ref api;			 /* the running API; its name is NULL if there is none */
 	const char *api_uid;		 /* of the running API, or NULL */

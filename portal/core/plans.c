@@ -50,6 +50,7 @@ static bool caller_is_external(const struct entry *e, const struct caller *c)
 struct json *plans_of_subscriber(
 	struct arena *a, const struct entry *e, const struct caller *c, const char *present)
 {
+	const bool is_exempt = e->has_default_approval && caller_publishes(c, e->gateway);
 	struct json *plans = json_array(a);
 
 	json_foreach (plan, e->plans ? e->plans : plans_built_in(a, e)) {
@@ -62,7 +63,8 @@ struct json *plans_of_subscriber(
 			continue;
 		copy = json_dup(a, plan);
 		json_set_bool(a, copy, "approval",
-			is_withheld || e->approval || json_get_bool(plan, "approval", false));
+			is_withheld || (e->approval && !is_exempt) ||
+				json_get_bool(plan, "approval", false));
 		json_add(plans, copy);
 	}
 	return plans;

@@ -19,8 +19,8 @@ struct json;
 bool plans_admit_customers(const struct entry *e);
 
 /* Returns the plans that the gateway enforces and that user `c` may choose, with the default first.
- * The list may be empty. A plan's `approval` is also true if all subscriptions to the API need
- * approval. */
+ * The list may be empty. A plan's `approval` is also true if this user's subscriptions to the API
+ * need approval. */
 struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c);
 
 /* Works like plans_offered, but includes the plan `present` even if only a publisher can assign

@@ -50,7 +50,8 @@ static const char *hold_reason(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *e)
 {
 	const bool requires_approval =
-		e->approval || json_get_bool(plans_find(e->plans, s->policy), "approval", false);
+		(e->approval && !e->has_default_approval) ||
+		json_get_bool(plans_find(e->plans, s->policy), "approval", false);
 
 	if (!subscription_is_active(s, KEY_SANDBOX))
 		return NULL;

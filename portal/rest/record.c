@@ -35,11 +35,13 @@ static const char *project_map_name(struct txn *t, const char *id)
 
 /* ---- opening ---- */
 
+/* Builds the record of an API without an import. A publisher's edit of it does not offer the API.
+ */
 static struct json *spec_of(struct arena *a, const struct entry *e)
 {
 	return json_format(a,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'provider':%s,'state':%s,"
-		"'visibility':%s,'roles':%j,'policies':%j,'tags':%j}",
+		"'visibility':%s,'roles':%j,'policies':%j,'tags':%j,'unoffered':true}",
 		e->title, e->version, e->context, e->description, e->provider,
 		lifecycle_name(e->state), visibility_name(e->visibility),
 		json_of_texts(a, &e->roles), json_of_texts(a, &e->policies),
@@ -293,6 +295,7 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 
 	if (!json_get(spec, "visibility"))
 		json_set_str(t->arena, spec, "visibility", json_get_str(r->spec, "visibility"));
+	json_set(t->arena, spec, "unoffered", json_dup(t->arena, json_get(r->spec, "unoffered")));
 	project_put(t, r, spec, base64_encode(t->arena, archive, n));
 	return restrictions_are_valid(t, p) && tiers_exist(t, spec) &&
 	       check_size(t, spec, "the OpenAPI document",
@@ -304,6 +307,7 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 bool record_import_project(struct txn *t, struct record *r, struct project *p)
 {
 	json_remove(r->spec, "visibility");
+	json_remove(r->spec, "unoffered");
 	return record_set_project(t, r, p);
 }
 

@@ -55,7 +55,8 @@ bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_C
  * state is unchanged, and so is the visibility if the project names none. */
 bool record_set_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
-/* Works like record_set_project for a new import, which inherits no visibility. */
+/* Works like record_set_project for a new import, which offers the API and inherits no visibility.
+ */
 bool record_import_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
 /* Does the same with the stored project of another record, which must have one. */

@@ -47,6 +47,12 @@ static struct json *overriders_find(struct arena *a, const struct entry *e)
 	return users;
 }
 
+/* Returns whether an import or a publisher has lifted the approval that api-svc would report. */
+static bool approval_is_lifted(const struct entry *e)
+{
+	return e->is_unoffered && !e->approval;
+}
+
 static struct json *overridden_documents(struct txn *t, struct ref api)
 {
 	struct arena *a = t->arena;
@@ -56,7 +62,7 @@ static struct json *overridden_documents(struct txn *t, struct ref api)
 		const struct json *users =
 			e->api.name && ref_eq(e->api, api) ? overriders_find(a, e) : NULL;
 
-		if (json_first(users))
+		if (users && (json_first(users) || approval_is_lifted(e)))
 			json_add(list,
 				json_format(a,
 					"{'basePath':%s,'state':%s,'visibility':%s,'roles':%j,'approval':%b,'overriddenBy':%j}",
@@ -106,7 +112,7 @@ void statuses_publish(struct txn *t)
 	struct statuses all = { t, json_object(t->arena) };
 
 	vec_foreach (const struct entry *, e, catalog_entries(p->catalog))
-		if (e->api.name && json_first(e->overrides))
+		if (e->api.name && (json_first(e->overrides) || approval_is_lifted(e)))
 			overrides_add(&all, e);
 	vec_foreach (struct entry *, e, catalog_documents(p->catalog))
 		if (e->api.name && lifecycle_blocks_calls(e->state))

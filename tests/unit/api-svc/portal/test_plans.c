@@ -54,6 +54,25 @@ static void assert_json(struct served *s, const struct json *v, const char *expe
 		json_canonical(s->arena, json_format(s->arena, expected)));
 }
 
+static void an_api_with_neither_security_nor_portal_is_unoffered(void **state UNUSED)
+{
+	static const char *const offers[] = { "{'portal':{}}", "{'security':['partners']}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(offers); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+
+		served_configure(s, "portal", "{'statusNamespace':'wso2'}");
+		served_settle(s);
+		assert_true(json_is_true(listed(s, "unoffered")));
+		served_assert_has(s, served_status(s, "portal"), "\"approval\":true");
+		served_spec(s, offers[i]);
+		served_reconcile(s);
+		assert_null(listed(s, "unoffered"));
+		served_assert_has(s, served_status(s, "portal"), "\"approval\":false");
+	}
+}
+
 static void plans_are_listed_with_their_limits(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -274,6 +293,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(plans_have_titles_and_turn_the_limit_headers_on),
+		cmocka_unit_test(an_api_with_neither_security_nor_portal_is_unoffered),
 		cmocka_unit_test(plans_are_listed_with_their_limits),
 		cmocka_unit_test(an_offer_to_customers_ends_also_while_the_api_is_invalid),
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),

@@ -60,6 +60,16 @@ static void override_is_reported_with_its_user_until_it_ends(void **state)
 	assert_non_null(strstr(reported(s, "overrides"), "\"roles\":[\"hr\"]"));
 }
 
+static void an_import_that_offers_the_api_is_reported(void **state)
+{
+	struct scene *s = *state;
+
+	deploy(s, "prod", "v1", ",'unoffered':true");
+	assert_string_equal(reported(s, "overrides"), "");
+	import(s, "v1", "");
+	assert_non_null(strstr(reported(s, "overrides"), "\"approval\":false"));
+}
+
 static void block_by_a_team_needs_a_current_image_and_revokes_nothing(void **state)
 {
 	struct scene *s = *state;
@@ -119,6 +129,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(override_is_reported_with_its_user_until_it_ends),
+		SCENE_TEST(an_import_that_offers_the_api_is_reported),
 		SCENE_TEST(block_by_a_team_needs_a_current_image_and_revokes_nothing),
 		SCENE_TEST(log_and_export_name_the_api_after_it_has_left),
 		SCENE_TEST(only_blocked_and_retired_documents_are_listed_for_new_pods),
