@@ -16,6 +16,7 @@
 #include "portal/mail/notice.h"
 #include "portal/server/bills.h"
 #include "portal/server/mailer.h"
+#include "portal/usage/callers.h"
 #include "portal/usage/month.h"
 #include "portal/usage/total.h"
 
@@ -264,11 +265,27 @@ static int line_compare(const void *x, const void *y)
 	return order ? order : (a->position > b->position) - (a->position < b->position);
 }
 
+/* Copies the lines for the further records to which they add, and sorts all by subject. */
+static void lines_distribute(struct arena *a, struct vec *lines)
+{
+	const struct vec counts = callers_count_lines(a, lines);
+
+	month_lines_add(a, lines);
+	vec_foreach (struct usage_line *, l, &counts)
+		vec_add(a, lines, l);
+	if (lines->n > 0)
+		qsort(lines->at, lines->n, sizeof(void *), line_compare);
+}
+
 /* Adds the lines to a daily total, and queues a mail notice if a quota is nearly or fully used.
  * Returns the new total, or NULL if all lines were already counted. */
 static const char *day_add(
 	struct totals *x, struct arena *a, const char *stored, const struct vec *lines)
 {
+	const struct usage_line *first = lines->at[0];
+
+	if (first->is_count)
+		return callers_count_add(a, stored, lines);
 	struct json *alert = total_quota_alert(a, stored, lines);
 
 	if (alert) {
@@ -403,9 +420,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	}
 	if (!is_complete && !cursor_mark_gap(x, a, &c, err))
 		return false;
-	month_lines_add(a, &lines);
-	if (lines.n > 0)
-		qsort(lines.at, lines.n, sizeof(void *), line_compare);
+	lines_distribute(a, &lines);
 	for (size_t next = 0; next < lines.n;)
 		if (!cursor_hold(x, a, &c, err) || !add_batch(x, c.month, &lines, &next, err))
 			return false;

@@ -33,6 +33,7 @@ void site_leaked_key_revoke(struct txn *t);
 /* usage.c */
 void site_application_usage(struct txn *t);
 void site_api_usage(struct txn *t);
+void site_callers(struct txn *t);
 void site_clients(struct txn *t);
 void site_impact(struct txn *t);
 

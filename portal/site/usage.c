@@ -17,6 +17,7 @@
 #include "portal/rest/upload.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
+#include "portal/usage/callers.h"
 #include "portal/usage/report.h"
 #include "portal/usage/total.h"
 
@@ -25,23 +26,31 @@ enum {
 	DEFAULT_CLIENT_DAYS = 30,
 };
 
-/* Builds the usage report for the query's `days`. `api` or `application` may be "*" for all.
- * Returns NULL if the handler must return (see txn.h). */
-static struct json *read_report(
-	struct txn *t, const char *api, const char *application, int64_t default_days)
+/* Reads the daily totals that match the filter. *days is the default, which the query's `days`
+ * replaces. Returns NULL if the handler must return (see txn.h). */
+static const struct vec *read_totals(struct txn *t, const char *filter, int64_t *days)
 {
 	const char *text = web_get(&t->request->query, "days");
-	int64_t days = default_days;
 	const struct vec *totals;
 
-	if (text && !integer_parse(span_of(text), 1, TOTAL_DAYS, &days)) {
+	if (text && !integer_parse(span_of(text), 1, TOTAL_DAYS, days)) {
 		fault_reply(t, 400, "days is \"%.50s\": use 1 to %d", text, TOTAL_DAYS);
 		return NULL;
 	}
-	totals = txn_totals(
-		t, total_filter(t->arena, api, application), report_since(t->now_s, days));
+	totals = txn_totals(t, filter, report_since(t->now_s, *days));
 	if (t->totals.failure)
 		fault_reply(t, 503, "%s", t->totals.failure);
+	return totals;
+}
+
+/* Builds the usage report for the query's `days`. `api` or `application` may be "*" for all.
+ * Returns NULL if the handler must return. */
+static struct json *read_report(
+	struct txn *t, const char *api, const char *application, int64_t default_days)
+{
+	int64_t days = default_days;
+	const struct vec *totals = read_totals(t, total_filter(t->arena, api, application), &days);
+
 	return totals ? report_make(t->arena, totals, t->now_s, days, t->totals.first_day_s) : NULL;
 }
 
@@ -153,6 +162,44 @@ void site_api_usage(struct txn *t)
 }
 
 /* ---- the callers that a change affects ---- */
+
+/* Adds a caller to the list. A deleted application is skipped, because no change can break it. */
+static void caller_add(struct txn *t, struct json *list, const struct caller_calls *c)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const bool is_application = str_eq(c->kind, "application");
+	const struct json *spec = json_get(is_application ? indexer_get(t->portal->applications,
+								    scratch, t->portal->ns, c->name)
+							  : NULL,
+		"spec");
+	const char *name = is_application ? json_get_str(spec, "name") : c->name;
+
+	if (name)
+		json_add(list, json_prune(json_format(t->arena,
+				       "{'kind':%s,'name':%s,'owner':%s,'security':%s,'calls':%l}",
+				       c->kind, name, json_get_str(spec, "owner"), c->security,
+				       c->calls)));
+}
+
+void site_callers(struct txn *t)
+{
+	struct arena *a = t->arena;
+	const struct entry *e = api_managed(t, t->params[0]);
+	int64_t days = DEFAULT_CLIENT_DAYS;
+	const struct vec *totals = e ? read_totals(t, callers_filter(a, e->usage_id), &days) : NULL;
+
+	if (!totals)
+		return;
+	days = report_days(t->now_s, days, t->totals.first_day_s);
+	const struct vec callers = callers_sum(a, totals, report_since(t->now_s, days));
+	struct json *report = json_format(a, "{'days':%l}", days);
+	struct json *list = json_array(a);
+
+	vec_foreach (const struct caller_calls *, c, &callers)
+		caller_add(t, list, c);
+	json_set(a, report, "callers", list);
+	web_reply_json(a, &t->response, 200, report);
+}
 
 /* Lists who called an operation, according to one row of a usage report. Calls that have no named
  * client are attributed to the row's application. */

@@ -13,7 +13,7 @@
 
 static const char *const columns[] = { "month", "owner", "email", "api", "version", "gateway",
 	"plan", "calls", "succeeded", "clientErrors", "serverErrors", "refused", "sandbox", "note",
-	"cost", "estimatedCost", "kind" };
+	"cost", "estimatedCost", "kind", "security" };
 static const char *const outcomes[] = { "succeeded", "clientErrors", "serverErrors", "refused",
 	"sandbox" };
 

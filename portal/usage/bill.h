@@ -13,8 +13,8 @@ struct json;
 struct str;
 
 /* Returns a row (struct json *) for each owner, API and plan of the totals among the records
- * (const char *). A row has the CSV's columns except month, email and note. A consumer's row also
- * has its `security`. */
+ * (const char *). A row has the CSV's columns except month, email and note. Only a consumer's row
+ * has a `security`. */
 struct vec bill_rows(struct arena *a, const struct vec *records);
 
 /* Returns sentences about missing data, according to the marks among the records. The list is empty

@@ -154,6 +154,8 @@ static void add_total(struct report *r, const char *text)
 		row_count(r, "tools", json_get(total, "tools"));
 	json_foreach (clients, json_get(total, "clients"))
 		row_count_clients(r, clients);
+	json_foreach (consumers, json_get(total, "consumers"))
+		row_count_clients(r, consumers);
 	row_count(r, "errors", json_get(total, "errors"));
 	/* The report's last day is today, so the one before it is yesterday. */
 	if (day == r->days - 2)
@@ -176,7 +178,7 @@ static struct json *series_json(const struct report *r)
 	return list;
 }
 
-static int64_t days_covered(int64_t now_s, int64_t days, int64_t first_day_s)
+int64_t report_days(int64_t now_s, int64_t days, int64_t first_day_s)
 {
 	const int64_t stored = now_s / TOTAL_DAY_S - first_day_s / TOTAL_DAY_S + 1;
 
@@ -189,7 +191,7 @@ struct json *report_make(
 	struct arena *a, const struct vec *totals, int64_t now_s, int64_t days, int64_t first_day_s)
 {
 	AUTO(arena_auto) struct arena *row_arena = arena_new();
-	const int64_t covered = days_covered(now_s, days, first_day_s);
+	const int64_t covered = report_days(now_s, days, first_day_s);
 	struct report r = { .arena = a,
 		.since_s = report_since(now_s, covered),
 		.days = covered,

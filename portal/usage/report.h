@@ -11,6 +11,9 @@ struct vec;
 /* Returns the start of a period of that many days that ends with today. */
 int64_t report_since(int64_t now_s, int64_t days);
 
+/* Returns how many of those days the totals cover, if they begin at first_day_s. */
+int64_t report_days(int64_t now_s, int64_t days, int64_t first_day_s);
+
 /* Returns {days, series, keys, rows}, with one row for each pair of API and application. The totals
  * (const char *) must be sorted by subject. The series is hourly for up to two days, and otherwise
  * daily. The report leaves out the days before first_day_s, but always includes today. */

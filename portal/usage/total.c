@@ -213,8 +213,7 @@ void total_count(struct arena *a, struct json *counts, const char *name, int64_t
 	json_set_int(a, counts, name, sum < MAX_COUNT ? sum : MAX_COUNT);
 }
 
-/* Returns an upper bound for the JSON size of a counter with that name. */
-static size_t member_bytes(const char *name)
+size_t total_member_bytes(const char *name)
 {
 	size_t n = NUMBER_BYTES;
 
@@ -229,12 +228,12 @@ static size_t member_bytes(const char *name)
 /* Returns the name, or TOTAL_OTHERS if adding it would make the object larger than max_bytes. */
 static const char *name_within(const struct json *object, const char *name, size_t max_bytes)
 {
-	size_t n = member_bytes(name);
+	size_t n = total_member_bytes(name);
 
 	if (json_get(object, name))
 		return name;
 	json_foreach (member, object)
-		n += member_bytes(json_key(member));
+		n += total_member_bytes(json_key(member));
 	return n <= max_bytes ? name : TOTAL_OTHERS;
 }
 
@@ -257,37 +256,38 @@ static const char *outcome_of(int64_t status, int64_t fault)
 	return "gateway";
 }
 
-/* Returns an upper bound for the JSON size of a total's "clients". */
-static size_t clients_bytes(const struct json *by_operation)
+size_t total_counters_bytes(const struct json *groups)
 {
 	size_t n = 0;
 
-	json_foreach (operation, by_operation) {
-		n += member_bytes(json_key(operation));
-		json_foreach (client, operation)
-			n += member_bytes(json_key(client));
+	json_foreach (group, groups) {
+		n += total_member_bytes(json_key(group));
+		json_foreach (counter, group)
+			n += total_member_bytes(json_key(counter));
 	}
 	return n;
 }
 
-/* Counts the calls of a named client that has no key from the portal. A new client is skipped if
- * the list of clients would exceed MAX_NAMES_BYTES. Users with a password are skipped too, because
+/* Counts the calls of a client or consumer that has no key from the portal. A new one is skipped if
+ * both lists together would exceed MAX_NAMES_BYTES. Users with a password are skipped too, because
  * gateways report them all as "anonymous". */
 static void add_client(
 	struct arena *a, struct json *total, const char *operation, const struct usage_line *l)
 {
 	const struct json *line = l->json;
+	const char *list = l->consumer ? "consumers" : "clients";
 	const char *name = l->consumer ? l->consumer : json_get_str(line, "application");
 	size_t n;
 
 	if (str_empty(name) || str_eq(name, "anonymous") || json_get(line, "keyId"))
 		return;
-	n = member_bytes(operation) + member_bytes(name);
-	/* Add the size of the existing list, unless the client is already in it. */
-	if (!json_path(total, "clients", operation, name, NULL))
-		n += clients_bytes(json_get(total, "clients"));
+	n = total_member_bytes(operation) + total_member_bytes(name);
+	/* Add the size of the existing lists, unless the client is already in one. */
+	if (!json_path(total, list, operation, name, NULL))
+		n += total_counters_bytes(json_get(total, "clients")) +
+		     total_counters_bytes(json_get(total, "consumers"));
 	if (n <= MAX_NAMES_BYTES)
-		total_count(a, json_sub(a, json_sub(a, total, "clients"), operation), name,
+		total_count(a, json_sub(a, json_sub(a, total, list), operation), name,
 			json_get_int(line, "count", 0));
 }
 
@@ -314,6 +314,8 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 
 		total_count(a, operations, operation, n);
 		add_client(a, total, operation, l);
+		if (l->consumer && !l->owner)
+			total_count(a, total, "consumerCalls", n);
 	}
 	if (tool)
 		total_count(a, json_sub(a, total, "tools"),

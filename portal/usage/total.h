@@ -8,7 +8,9 @@
  *     operations  {"GET /orders": calls}
  *     tools       {"list_orders": calls}: calls through MCP; absent if there were none
  *     errors      {"<where> <status> <fault>": calls}
- *     clients     {"GET /orders": {"<OpenID client or consumer>": calls}}: only for TOTAL_OTHERS
+ *     clients     {"GET /orders": {"<OpenID client>": calls}}: only for TOTAL_OTHERS
+ *     consumers   the same for consumers. Up to release 0.11.0, they are among the clients
+ *     consumerCalls  the calls in `operations` of TOTAL_OTHERS that callers.h counts by consumer
  *     recent      [{time, status, fault, operation, calls, requestId}]: errors, the latest first
  *     keys        {"<id of a secret or API key>": Unix time of its last call}
  *     quota       {limit, remaining, resets, time}: the state of the rate limit at the last call
@@ -52,6 +54,7 @@ struct usage_line {
 	const char *plan;
 	const char *consumer; /* the name of a Security's consumer, or NULL */
 	const char *security; /* of that consumer */
+	bool is_count;	      /* the subject is that of the consumer's daily count (callers.h) */
 	const char *gateway;
 	int64_t time_s;
 	int64_t position;	 /* of its event */
@@ -88,5 +91,10 @@ struct json *total_recent_join(struct arena *a, const struct json *newer, const 
 
 /* Adds n to a member of an object. */
 void total_count(struct arena *a, struct json *counts, const char *name, int64_t n);
+
+/* These functions return an upper bound for the JSON size of a counter with that name, and of an
+ * object of objects of counters. */
+size_t total_member_bytes(const char *name);
+size_t total_counters_bytes(const struct json *groups);
 
 #endif

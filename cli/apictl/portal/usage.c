@@ -13,7 +13,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/map.h"
 #include "lib/json/json.h"
 
 enum {
@@ -24,11 +23,11 @@ static const struct column bill_columns[] = { { "owner", "OWNER" }, { "kind", "K
 	{ "gateway", "API" }, { "version", "VERSION" }, { "plan", "PLAN" }, { "calls", "CALLS" },
 	{ "succeeded", "SUCCEEDED" }, { "clientErrors", "4XX" }, { "serverErrors", "5XX" },
 	{ "refused", "REFUSED" }, { "sandbox", "SANDBOX" }, { "cost", "COST" },
-	{ "estimatedCost", "ESTIMATED" } };
+	{ "estimatedCost", "ESTIMATED" }, { "security", "SECURITY" } };
 
-static const struct column caller_columns[] = { { "caller", "CALLER" }, { "kind", "KIND" },
-	{ "owner", "OWNER" }, { "gateway", "API" }, { "version", "VERSION" },
-	{ "calls", "CALLS" } };
+static const struct column caller_columns[] = { { "name", "CALLER" }, { "kind", "KIND" },
+	{ "owner", "OWNER" }, { "security", "SECURITY" }, { "gateway", "API" },
+	{ "version", "VERSION" }, { "calls", "CALLS" } };
 
 /* ---- printing ---- */
 
@@ -124,30 +123,17 @@ static bool document_matches(struct arena *a, const struct json *document, const
 	       str_eq(json_get_str(document, "title"), args->name);
 }
 
-/* Adds a row for each caller of the document, with the sum of its calls to all operations. */
+/* Adds a row for each caller of the document. */
 static void callers_add(
 	struct arena *a, const struct json *document, const struct json *report, struct vec *rows)
 {
-	struct map known = { 0 };
+	json_foreach (caller, json_get(report, "callers")) {
+		struct json *row = json_dup(a, caller);
 
-	json_foreach (operation, json_get(report, "operations"))
-		json_foreach (client, json_get(operation, "clients")) {
-			struct json *empty = json_format(a,
-				"{'caller':%j,'kind':%j,'owner':%j,'gateway':%j,'version':%j}",
-				json_get(client, "name"), json_get(client, "kind"),
-				json_get(client, "owner"), json_get(document, "gateway"),
-				json_get(document, "version"));
-			const struct span key = span_of(json_text(a, empty));
-			struct json *row = map_get(&known, key);
-
-			if (!row) {
-				row = empty;
-				map_set(a, &known, key, row);
-				vec_add(a, rows, row);
-			}
-			json_set_int(a, row, "calls",
-				json_get_int(row, "calls", 0) + json_get_int(client, "calls", 0));
-		}
+		json_set_str(a, row, "gateway", json_get_str(document, "gateway"));
+		json_set_str(a, row, "version", json_get_str(document, "version"));
+		vec_add(a, rows, row);
+	}
 }
 
 /* Sorts the callers with the most calls first. */
@@ -156,7 +142,7 @@ static int caller_compare(const void *x, const void *y)
 	const int64_t a = json_get_int(*(const struct json *const *)x, "calls", 0);
 	const int64_t b = json_get_int(*(const struct json *const *)y, "calls", 0);
 
-	return a != b ? (a < b) - (a > b) : member_compare(x, y, "caller");
+	return a != b ? (a < b) - (a > b) : member_compare(x, y, "name");
 }
 
 static bool callers_print(struct portal *p, const struct args *args, struct err *err)
@@ -173,7 +159,7 @@ static bool callers_print(struct portal *p, const struct args *args, struct err 
 		if (!document_matches(a, document, args))
 			continue;
 		if (!portal_get(p, SITE,
-			    arena_printf(a, "/apis/%s/clients?days=%lld",
+			    arena_printf(a, "/apis/%s/callers?days=%lld",
 				    json_get_str(document, "id"), days),
 			    &report, err))
 			return false;

@@ -68,7 +68,7 @@ now "the log names the key" prints " $(grep -oE '[0-9a-f]{64}' "$TMP/key" | cut 
 now "a publisher signs in" portal_apictl_login
 usage() { block 'apictl usage' | sed 's/$/ -k/' | type_in; }
 within 60 "the bill has the partner's calls" prints "^acme +consumer +$NS/catalog .* pro " usage
-now "and the partner still calls the first version" prints "^acme +client .* $NS/catalog " usage
+now "and the partner still calls the first version" prints "^acme +consumer .* partners +$NS/catalog " usage
 block '{name: partners}' | sed 's/plan: free/&, expires: "2020-12-31"/' | k apply -f - >/dev/null
 within 30 "the key ends with the contract" prints '^HTTP/2 401' runs 'apictl wait'
 k delete api/{catalog,catalog-v2,site,shop} sharedgateway/edge >/dev/null

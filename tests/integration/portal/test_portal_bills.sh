@@ -239,15 +239,15 @@ test_9_apictl_prints_the_bill_and_the_callers_of_consumers() {
 	bulk events 1
 	bulk consumer ann 2
 	bulk consumer bolt 4 news
-	eventually expect "OWNER KIND API VERSION PLAN CALLS SUCCEEDED 4XX 5XX REFUSED SANDBOX COST ESTIMATED
-ann consumer default/store v1 pro 2 2 0 0 0 0 0 0
-ann portal default/store v1 Business 1 1 0 0 0 0 0 0
-bolt consumer default/news v1 pro 4 4 0 0 0 0 0 0" usage --month "$month"
+	eventually expect "OWNER KIND API VERSION PLAN CALLS SUCCEEDED 4XX 5XX REFUSED SANDBOX COST ESTIMATED SECURITY
+ann consumer default/store v1 pro 2 2 0 0 0 0 0 0 partners
+ann portal default/store v1 Business 1 1 0 0 0 0 0 0 <none>
+bolt consumer default/news v1 pro 4 4 0 0 0 0 0 0 partners" usage --month "$month"
 	grep '^Note: The totals of consumers are incomplete' "$TMP/notes"
 	same "$(get "usage/$month.csv")" "$("$apictl" usage --month "$month" -o csv -e k8s)"
-	eventually expect "CALLER KIND OWNER API VERSION CALLS
-ann client <none> default/store v1 2
-till application ann default/store v1 1" usage store --days 30
+	eventually expect "CALLER KIND OWNER SECURITY API VERSION CALLS
+ann consumer <none> partners default/store v1 2
+till application ann <none> default/store v1 1" usage store --days 30
 	usage store -n default
 	grep '^Note: The portal has only . of the last 30 days' "$TMP/notes"
 	refuses 'API "store" is not among' store -n other

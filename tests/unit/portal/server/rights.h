@@ -115,6 +115,7 @@ static const struct {
 	{ "/api/portal/v1/token-service", "*...." },
 	{ "/api/portal/v1/managed-apis", "n...." },
 	{ "/api/portal/v1/requests", "n...." },
+	{ "/api/portal/v1/apis" ID "/callers", "n...." },
 	{ "/api/portal/v1/apis" ID "/clients", "n...." },
 	{ "/api/portal/v1/keys/revoke", ".n..." },
 	{ "/api/portal/v1/subscriptions.csv", "n...." },

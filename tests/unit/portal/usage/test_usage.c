@@ -1,5 +1,6 @@
 /* From events of gateways to totals, and from totals to reports. */
 #include "lib/bus/topology.h"
+#include "portal/usage/callers.h"
 #include "portal/usage/month.h"
 #include "portal/usage/total.h"
 #include "tests/unit/portal/rest/scene.h"
@@ -224,6 +225,126 @@ static void operations_name_their_clients_of_30_days(void **state)
 		"{'kind':'client','name':'job','calls':12},{'kind':'others','name':'others','calls':16}]}]}");
 }
 
+/* Adds the lines to the records, by subject, as a round of the portal does. */
+static void records_add(struct scene *s, struct json *records, const struct vec *lines)
+{
+	const struct vec counts = callers_count_lines(s->a, lines);
+	const struct vec *const lists[] = { lines, &counts };
+	struct map groups = { 0 };
+	struct vec ordered = { 0 };
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		vec_foreach (struct usage_line *, l, lists[i]) {
+			struct vec *group = map_get(&groups, span_of(l->subject));
+
+			if (!group) {
+				group = arena_alloc(s->a, sizeof(*group));
+				map_set(s->a, &groups, span_of(l->subject), group);
+				vec_add(s->a, &ordered, group);
+			}
+			vec_add(s->a, group, l);
+		}
+	vec_foreach (const struct vec *, group, &ordered) {
+		const struct usage_line *l = group->at[0];
+		const char *text = (l->is_count ? callers_count_add : total_add)(
+			s->a, json_get_str(records, l->subject), group);
+
+		if (text)
+			json_set_str(s->a, records, l->subject, text);
+	}
+}
+
+static const struct json *callers_of(struct scene *s, const char *api, const struct json *records)
+{
+	json_foreach (record, records) {
+		assert_true(strlen(json_str(record)) < BUS_MAX_MESSAGE - 4 * 1024);
+		vec_add(s->a, &s->totals, arena_dup(s->a, json_str(record)));
+	}
+	return json_get(
+		ask(s, "GET", arena_printf(s->a, "/api/portal/v1/apis/%s/callers", api), NULL).json,
+		"callers");
+}
+
+/* Consumers of two Securities share their names with each other and with OpenID clients. */
+static void every_caller_is_listed_with_all_of_its_calls(void **state)
+{
+	static const char *const times[] = { "2026-11-11T23:59:59Z", "2026-11-12T00:00:00Z",
+		YESTERDAY, TODAY };
+	struct scene *s = *state;
+	const char *api = put_both(s);
+	struct json *records = json_object(s->a);
+	struct json *expected = json_object(s->a);
+	struct json *found = json_object(s->a);
+	unsigned int seed = 936;
+
+	for (int position = 1; position <= 8; position++) {
+		const char *time = times[(size_t)position % ARRAY_LEN(times)];
+		struct json *sums = time == times[0] ? json_object(s->a) : expected;
+		struct str text;
+
+		str_init(&text, s->a, JSON_MAX_TEXT);
+		str_add(&text, "{'application':'p1','count':3," GET_B "},{'count':5," GET_B "}");
+		total_count(s->a, sums, "client p1 ", 3);
+		total_count(s->a, sums, "others others ", 5);
+		for (int i = 0; i < 600; i++) {
+			const char *security = rand_r(&seed) % 2 ? "gold" : "trial";
+			const int name = rand_r(&seed) % 400;
+			const int n = 1 + rand_r(&seed) % 9;
+			const bool has_token = rand_r(&seed) % 10 == 0;
+
+			str_addf(&text,
+				",{%s'consumer':{'security':'%s','name':'p%d'},'count':%d,'method':'GET','path':'/things-%d'}",
+				has_token ? KEY "," : "", security, name, n, rand_r(&seed) % 20);
+			total_count(s->a, sums,
+				arena_printf(s->a, "consumer p%d %s", name, security), n);
+			if (has_token)
+				total_count(s->a, sums, "application till ", n);
+		}
+		/* An interrupted round is repeated. */
+		for (int i = 0; i < 2; i++)
+			records_add(s, records, lines_of(s, position, time, text.ptr));
+	}
+	json_foreach (c, callers_of(s, api, records))
+		json_append(s->a, found,
+			arena_printf(s->a, "%s %s %s", text_of(c, "kind"), text_of(c, "name"),
+				text_of(c, "security")),
+			json_dup(s->a, json_get(c, "calls")));
+	assert_string_equal(json_canonical(s->a, found), json_canonical(s->a, expected));
+}
+
+static void consumers_beyond_the_size_of_a_record_count_as_others(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_both(s);
+	struct json *records = json_object(s->a);
+	int64_t calls = 0;
+
+	for (int position = 1; position <= 2; position++) {
+		struct str text;
+
+		str_init(&text, s->a, JSON_MAX_TEXT);
+		for (int i = 0; i < 1500; i++)
+			str_addf(&text,
+				"%s{'consumer':{'security':'s%d-%d','name':'acme'},'count':99999999999," GET_B
+				"}",
+				i > 0 ? "," : "", position, i);
+		records_add(s, records, lines_of(s, position, TODAY, text.ptr));
+	}
+	json_foreach (c, callers_of(s, api, records))
+		calls += json_get_int(c, "calls", 0);
+	assert_int_equal(calls, 3000 * 99999999999);
+}
+
+static void an_operation_names_the_consumers_that_call_it(void **state)
+{
+	struct scene *s = *state;
+	const char *path = arena_printf(s->a, "/api/portal/v1/apis/%s/clients", put_both(s));
+
+	store(s, TODAY, "{'consumer':{'security':'gold','name':'acme'},'count':2," GET_B "}");
+	assert_json(s, json_get(ask(s, "GET", path, NULL).json, "operations"),
+		"[{" GET_B ",'clients':[{'kind':'client','name':'acme','calls':2}]}]");
+}
+
 static void clients_beyond_their_bound_count_for_the_operation(void **state)
 {
 	struct scene *s = *state;
@@ -316,8 +437,8 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		"'bills.2026-12.mark.begin.day':%s,'bills.2026-12.mark.end.day':%s}",
 		total, total, "{\"mark\":\"begin\"}", "{\"mark\":\"end\"}");
 	assert_string_equal(ask(s, "GET", "/api/portal/v1/usage/2026-12.csv", NULL).text,
-		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note,cost,estimatedCost,kind\r\n"
-		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,,140,18,\"portal\"\r\n");
+		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note,cost,estimatedCost,kind,security\r\n"
+		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,,140,18,\"portal\",\r\n");
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2027-01", NULL).status, 400);
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2026-1", NULL).status, 400);
 	assert_false(usage_event_read(s->a, &s->portal,
@@ -486,6 +607,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(operations_name_their_clients_of_30_days),
+		SCENE_TEST(every_caller_is_listed_with_all_of_its_calls),
+		SCENE_TEST(consumers_beyond_the_size_of_a_record_count_as_others),
+		SCENE_TEST(an_operation_names_the_consumers_that_call_it),
 		SCENE_TEST(clients_beyond_their_bound_count_for_the_operation),
 		SCENE_TEST(a_shared_quota_is_the_lowest_that_any_api_of_the_namespace_has_reported),
 		SCENE_TEST(consumers_are_billed_apart_from_each_other_and_from_users),
