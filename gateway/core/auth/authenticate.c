@@ -338,6 +338,13 @@ static bool permission_enforce(struct decision *d, struct permission p)
 	return decision_refuse(d, p.refusal);
 }
 
+/* The portal of another installation gives its tokens ids of the same form. This installation's
+ * portal would not know their applications, and would suspend them. */
+static bool token_is_from_elsewhere(const struct core *core, const struct token *t)
+{
+	return core->portal.issuer && !str_empty(t->issuer) && !token_is_from_portal(core, t);
+}
+
 /* Checks d->required, and all API keys of its entry. first_key is optional. A missing or invalid
  * credential is reported rather than a lack of permission. */
 static bool entry_is_satisfied(struct decision *d, struct span first_key)
@@ -358,7 +365,7 @@ static bool entry_is_satisfied(struct decision *d, struct span first_key)
 		return false;
 	/* A genuine token counts for its application even if it is expired or revoked. */
 	key = usage_key_id(d->token->id);
-	if (key.n > 0)
+	if (key.n > 0 && !token_is_from_elsewhere(d->core, d->token))
 		d->verdict->key_id = (struct span){ arena_dupn(d->a, key.at, key.n), key.n };
 	d->verdict->application_id = text_copy(d->a, d->token->application_id);
 	if (!ok) {

@@ -171,6 +171,23 @@ static void a_suspension_needs_no_line_with_a_client_id(void **state)
 	assert_string_equal(outcome(&f, BOB ".1.a"), "ok");
 }
 
+/* The portal would not know the application, and would suspend it. */
+static void a_token_of_another_installation_is_reported_without_a_key_id(void **state)
+{
+	struct fixture f = fixture_new(*state);
+
+	list_set(&f, "");
+	for (enum form form = 0; form < FORMS; form++)
+		assert_true(call_with(&f, form, ANN ".1.a").key_id.n > 0);
+	f.issuer = "other";
+	for (enum form form = 0; form < API_KEY; form++) {
+		const struct verdict v = call_with(&f, form, ANN ".1.a");
+
+		assert_int_equal(v.kind, VERDICT_FORWARD);
+		assert_int_equal(v.key_id.n, 0);
+	}
+}
+
 static void a_blocked_document_leaves_the_others_open(void **state)
 {
 	struct fixture f = fixture_new(*state);
@@ -271,6 +288,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_client_s_line_revokes_exactly_its_own_credentials),
 		WITH_ARENA(a_suspension_needs_no_line_with_a_client_id),
+		WITH_ARENA(a_token_of_another_installation_is_reported_without_a_key_id),
 		WITH_ARENA(a_blocked_document_leaves_the_others_open),
 		WITH_ARENA(a_former_name_opens_only_its_own_document),
 		WITH_ARENA(plans_and_bindings_follow_a_renamed_document),
