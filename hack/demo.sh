@@ -46,17 +46,16 @@ products() {
 	kubectl rollout status --timeout=300s deployment/products-deployment
 }
 
-# The portal of another cluster may be out of reach, so this namespace trusts the sample token.
+# The portal of another cluster may be out of reach, so this API trusts the sample token.
 add_by_kubectl() {
-	kubectl get security default-security-jwt >/dev/null 2>&1 ||
-		sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml | kubectl apply -f -
+	sed '/^  namespace:/d; s/name: default-security-jwt/name: sample-token/' deploy/controller-configs/default_security_cr.yaml | kubectl apply -f -
 	kubectl create configmap online-store-swagger --from-file=deploy/samples/scenario-1/products_swagger.yaml --dry-run=client -o json |
 		kubectl apply -f -
 	kubectl apply -f - <<-END
 		apiVersion: wso2.com/v1alpha1
 		kind: API
 		metadata: {name: online-store}
-		spec: {definition: {configmapName: online-store-swagger}}
+		spec: {definition: {configmapName: online-store-swagger}, security: [sample-token]}
 	END
 }
 

@@ -72,6 +72,7 @@ mkdir "$layout/sample"
 cp deploy/samples/scenario-1/products_swagger.yaml tests/data/sample-token.jwt "$layout/sample"
 # A load balancer would publish the backend without its gateway.
 sed '/^  type: LoadBalancer$/d' deploy/samples/scenario-1/products_dep.yaml >"$layout/sample/products_dep.yaml"
-sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml >"$layout/sample/sample_security.yaml"
+# As the default Security, it would open every later API of the namespace to the sample token.
+sed '/^#/d; /^  namespace:/d; s/name: default-security-jwt/name: sample-token/' deploy/controller-configs/default_security_cr.yaml >"$layout/sample/sample_security.yaml"
 chmod -R a+rX "$layout" # the copies have the modes of the checkout
 deploy/dist/archive.sh "$out" apim-images >"$out/apim-images-$version.tar"

@@ -396,7 +396,7 @@ operator_install() {
 sample_print() {
 	sed "s|image: .*|image: $pull_address/products@$(digest_of products)|" "$images/sample/products_dep.yaml"
 	echo ---
-	sed 's/name: default-security-jwt/name: sample-token/' "$images/sample/sample_security.yaml"
+	cat "$images/sample/sample_security.yaml"
 	cat <<-END
 		---
 		apiVersion: v1

@@ -40,7 +40,7 @@ blobs_are_listed() {
 	cut -d' ' -f3 "$out/apim-images/contents.txt" | cut -d: -f2 | sort -u |
 		diff - <(sha256sum "$out"/apim-images/blobs/sha256/* | cut -c1-64 | sort)
 }
-sample_is_private() { ! grep -r LoadBalancer "$out/apim-images/sample"; }
+sample_is_private() { ! grep -r -e LoadBalancer -e default-security-jwt "$out/apim-images/sample"; }
 
 check "the commands of a build cannot call unshare" is_denied 'unshare --uts true'
 check "the commands of a build cannot mount" is_denied 'mount -t tmpfs none /mnt'
@@ -54,6 +54,6 @@ check "podman builds the packages" build_confined --output "$out" \
 check "apictl runs on this machine" apictl_runs
 check "the chart names the images that were built" chart_has_digests
 check "contents.txt lists exactly the blobs of the layout" blobs_are_listed
-check "the sample's backend has no load balancer" sample_is_private
+check "the sample has no load balancer and no default Security" sample_is_private
 check "quickstart.sh is executable" test -x "$out/quickstart.sh"
 check "every user can read the packages" test -z "$(find "$out" -mindepth 1 ! -perm -o=r)"
