@@ -105,9 +105,10 @@ buildParallelism: 4
 
 bus:
   # Set this to 3 to run three NATS servers on three nodes, and two replicas of each service.
-  # After a change, the bus starts with empty streams.
-  # Use a backup to carry over events, usage totals and quotas (docs/how-to/scale-the-operator.md).
   replicas: 1
+  # After a change of replicas, the bus starts with empty streams, so the chart refuses it unless this value repeats the new count.
+  # Use a backup to carry over bills, usage, events and quotas (docs/how-to/scale-the-operator.md).
+  # confirmReplicas: 3
   # The size of each server's volume, in whole Gi. The stores for bills, usage, events and quotas grow with it.
   # To change it later, see docs/how-to/manage-bus-access.md.
   volumeSize: 1Gi

@@ -24,3 +24,14 @@
 {{- end }}
 
 {{- define "apim.busReplicas" }}{{ (.Values.bus | default dict).replicas | default 1 | int }}{{ end }}
+
+{{- /* One server and three store their streams in different folders. The live count may be 0, so the configuration's name decides. */}}
+{{- define "apim.refuseBusMove" }}
+  {{- with lookup "apps/v1" "StatefulSet" "wso2-system" "nats" }}
+    {{- $present := has "/etc/nats/cluster.conf" (first .spec.template.spec.containers).args | ternary "3" "1" }}
+    {{- $wanted := include "apim.busReplicas" $ }}
+    {{- if and (ne $wanted $present) (ne $wanted (toString ($.Values.bus).confirmReplicas)) }}
+      {{- fail (printf "bus.replicas is %s, but the bus was installed with %s, and would start without its bills, usage and quotas: set bus.replicas=%s to keep it, or back up its streams and set bus.confirmReplicas=%s (docs/how-to/scale-the-operator.md#from-one-server-to-three)" $wanted $present $present $wanted) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,6 +1,7 @@
 {{- /* The plain manifests are the only description of the objects. This template applies the values to them. */ -}}
 {{- $digests := .Files.Get "digests.yaml" | fromYaml }}
 {{- include "apim.refuseLoopback" .Values }}
+{{- include "apim.refuseBusMove" . }}
 {{- $maps := include "apim.configMaps" . | fromJson }}
 {{- include "apim.refuseDockerHub" (dict "maps" $maps "Values" .Values "Release" .Release) }}
 {{- $config := (get $maps "controller-config").data }}

@@ -13,6 +13,8 @@ company=tests/integration/deploy/company-values.yaml
 
 ks() { k -n wso2-system "$@"; }
 upgrade() { helm upgrade apim "$chart" -n wso2-system --set registry.address=r.example "$@"; }
+# refuses_without COUNT ARGUMENT...
+refuses_without() { { fails upgrade --dry-run=server "${@:2}"; } 2>&1 | grep -F "set bus.confirmReplicas=$1"; }
 status_has() { ks get configmap operator-status -o json | jq -e ".data | ., ($1)"; }
 in_force() { ks get configmap operator-status -o json | jq '.data | with_entries(select(.key | contains(".")))'; }
 # object_has OBJECT FILTER [NAMESPACE]
@@ -45,7 +47,8 @@ test_2_a_rollback_undoes_keys_and_config_maps() {
 }
 
 test_3_new_defaults_set_only_the_strict_keys() {
-	upgrade --set newDefaults=true -f "$company"
+	refuses_without 3 -f "$company"
+	upgrade --set newDefaults=true,bus.confirmReplicas=3 -f "$company"
 	eventually status_has "$is_valid"' and .SecureDefaults == "True"'
 	status_has '.["controller-config.toleratedTaints"] == "gpu" and .["controller-config.builder"] == null'
 	object_has namespace/wso2-builds '.metadata.labels["pod-security.kubernetes.io/enforce"] == "restricted"'
@@ -94,8 +97,15 @@ test_6_the_values_for_clouds_are_valid() {
 }
 
 test_7_an_existing_installation_on_docker_hub_needs_no_statement() {
-	upgrade --set registry.address=docker.io/me --dry-run=server >/dev/null
-	render --set registry.address=docker.io/me --dry-run=server --take-ownership >/dev/null
+	upgrade --set registry.address=docker.io/me,bus.replicas=3 --dry-run=server >/dev/null
+	render --set registry.address=docker.io/me,bus.replicas=3 --dry-run=server --take-ownership >/dev/null
+}
+
+test_8_an_upgrade_that_omits_the_three_bus_servers_needs_a_confirmation() {
+	ks scale statefulset/nats --replicas=0
+	refuses_without 1
+	refuses_without 1 --set bus.confirmReplicas=3
+	upgrade --dry-run=server --set bus.confirmReplicas=1 >/dev/null
 }
 
 # An earlier chart with only the configuration, and what security-svc and the watcher need.
