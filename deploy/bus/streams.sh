@@ -1,9 +1,15 @@
 #!/usr/bin/env bash
-# streams.sh backup|restore FOLDER, or streams.sh info STREAM: the events, usage and quotas on the bus. It needs kubectl, jq and nats.
+# streams.sh backup FOLDER | restore [--replace] FOLDER | info STREAM: the events, usage and quotas on the bus. It needs kubectl, jq and nats.
 # backup replaces the archives in FOLDER once all new ones are complete. restore replaces the streams, with a copy on each server, and restarts the bus.
+# It stops if the bus has newer bills, usage or quotas than the backup. --replace deletes them.
 set -euo pipefail
-if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ ]]; then
-	sed -n '2,3s/^# //p' "$0" >&2
+replace=false operands=()
+for argument; do
+	if [[ $argument == --replace ]]; then replace=true; else operands+=("$argument"); fi
+done
+set -- "${operands[@]}"
+if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ || $2 == -* || ($replace == true && $1 != restore) ]]; then
+	sed -n '2,4s/^# //p' "$0" >&2
 	exit 2
 fi
 tmp=$(mktemp -d)
@@ -57,6 +63,21 @@ backup() { # FOLDER
 	for stream in "${streams[@]}"; do mv "$partial/$stream" "$1/"; done
 }
 
+# Fails if a stream that a restore deletes has changed since the backup. EVT is left out, because the installation itself adds events.
+refuse_newer() { # FOLDER
+	local stream saved present newer=()
+	for stream in BILLS TOTALS USAGE QUOTAS; do
+		saved=$1/$stream/backup.json
+		[[ -e $saved || $stream != QUOTAS ]] || continue
+		[[ -e $saved ]] || saved=$1/TOTALS/backup.json # which has the bills of an earlier release
+		present=$(info "$stream" | jq -r 'if .error.err_code == 10059 or .state.messages == 0 then "0" else .state.last_ts // empty end')
+		[[ -n $present ]] || fail "the bus does not report the state of $stream, so nothing was changed; wait until its pods are ready"
+		# Without the Z, these times sort as text, however many decimals they have.
+		jq -e --arg present "${present%Z}" '.state.last_ts | rtrimstr("Z") >= $present' "$saved" >/dev/null || newer+=("$stream")
+	done
+	((${#newer[@]} == 0)) || fail "the bus has newer data than the backup in ${newer[*]}, so nothing was changed; download the bills that you need, and add --replace to delete that data"
+}
+
 restore() { # FOLDER
 	local streams=(TOTALS USAGE) stream replicas saved present
 	for stream in BILLS QUOTAS; do # the backups of earlier releases lack these
@@ -65,6 +86,7 @@ restore() { # FOLDER
 	for stream in EVT "${streams[@]}"; do
 		archive_is_whole "$1" "$stream" || fail "the archive $1/$stream is missing or damaged, so nothing was changed; use another backup"
 	done
+	[[ $replace == true ]] || refuse_newer "$1"
 	replicas=$(k get statefulset nats -o 'jsonpath={.spec.replicas}')
 	# The watcher would create a deleted stream again.
 	watchers=$(k get deployment watcher -o 'jsonpath={.spec.replicas}')

@@ -47,7 +47,7 @@ now "the component is applied" kubectl apply -k "$TMP/three"
 now "three servers run" ks rollout status statefulset/nats --timeout=5m
 is_replicated() { stream "$1" '.cluster.replicas | length == 2 and all(.current)'; }
 within 120 "they form a cluster" is_replicated WORK
-now "the streams are restored" deploy/bus/streams.sh restore "$TMP/streams"
+now "the streams are restored" deploy/bus/streams.sh restore --replace "$TMP/streams"
 kubectl rollout restart -n wso2 deployment/wso2apim >/dev/null
 for name in EVT USAGE TOTALS BILLS QUOTAS; do
 	within 60 "$name has three copies" is_replicated "$name"

@@ -163,6 +163,16 @@ test_5_a_failed_backup_or_restore_destroys_nothing() {
 	fails streams restore "$TMP/copy" 2>"$TMP/said"
 	grep 'QUOTAS is missing or damaged' "$TMP/said"
 	expect 1 stream USAGE .state.messages
+
+	fails streams restore "$TMP/streams" 2>"$TMP/said"
+	grep 'newer data than the backup in USAGE,.*--replace' "$TMP/said"
+	expect 1 stream USAGE .state.messages
+	streams restore --replace "$TMP/streams"
+	expect 0 stream USAGE .state.messages
+	report second
+	streams backup "$TMP/streams"
+	streams restore "$TMP/streams"
+	expect 1 stream USAGE .state.messages
 }
 
 install_bus_pod
