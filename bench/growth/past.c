@@ -227,7 +227,8 @@ static void past_open(void)
 		.get = objects_get, .apply = objects_apply, .remove = object_remove
 	};
 	portal_init(&past.portal, "wso2", SYSTEM_NAMESPACE, getenv("PORTAL_URL"));
-	totals = totals_new(bus, &past.portal, NULL, past.clock); /* no event has a quota to mail */
+	/* No event has a quota to mail. */
+	totals = totals_new(bus, &past.portal, past.memory.kube, NULL, past.clock);
 	pem = keygen_rsa(past.arena, 0);
 	if (!signing_key_read(past.arena, pem, strlen(pem), &provider_key))
 		installation_fail("the provider's key", "cannot be read");

@@ -390,7 +390,7 @@ static bool open_server(struct serving *s, struct err *err)
 	s->outbox = outbox_new();
 	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
 	s->fetcher = fetcher_new(s->clock);
-	s->totals = totals_new(s->bus, &s->portal, s->mailer, s->clock);
+	s->totals = totals_new(s->bus, &s->portal, kube_ops(s->kube), s->mailer, s->clock);
 	s->totals_reader.bus = s->bus;
 	s->dispatcher = dispatcher_new(&(struct dispatcher_options){ .portal = &s->portal,
 		.router = &portal_router,

@@ -8,14 +8,18 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/bus/store.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
 #include "lib/svc/log.h"
+#include "portal/core/txn.h"
 #include "portal/mail/notice.h"
+#include "portal/server/audit.h"
 #include "portal/server/bills.h"
 #include "portal/server/mailer.h"
+#include "portal/token/revocation/orphans.h"
 #include "portal/usage/callers.h"
 #include "portal/usage/month.h"
 #include "portal/usage/total.h"
@@ -39,6 +43,7 @@ enum {
 struct totals {
 	struct bus *bus;
 	struct portal *portal;
+	struct kube_ops kube;
 	struct mailer *mailer;
 	struct clock_ops clock;
 	int64_t id; /* of this replica */
@@ -52,8 +57,8 @@ struct totals {
 	int64_t idle_since_s;  /* the time of that round */
 };
 
-struct totals *totals_new(
-	struct bus *bus, struct portal *portal, struct mailer *mailer, struct clock_ops clock)
+struct totals *totals_new(struct bus *bus, struct portal *portal, struct kube_ops kube,
+	struct mailer *mailer, struct clock_ops clock)
 {
 	struct totals *x = calloc(1, sizeof(*x));
 
@@ -61,6 +66,7 @@ struct totals *totals_new(
 		abort();
 	*x = (struct totals){ .bus = bus,
 		.portal = portal,
+		.kube = kube,
 		.mailer = mailer,
 		.clock = clock,
 		.id = (uint32_t)clock.random(clock.self),
@@ -253,6 +259,63 @@ static bool cursor_recover(struct totals *x, struct arena *a, struct cursor *c, 
 	return cursor_mark_months(x, a, c, MONTH_CONSUMERS_GAP, err) && cursor_write(x, a, c, err);
 }
 
+/* ---- orphans ---- */
+
+struct orphans_run {
+	struct txn txn;
+	struct vec applications; /* const char * */
+};
+
+static void orphans_handle(struct txn *t)
+{
+	orphans_suspend(t, &((struct orphans_run *)t)->applications);
+}
+
+/* Suspends the lines' orphans, and returns whether there are any. A failure does not hold up the
+ * bills, because an orphan's next call repeats the attempt. */
+static bool orphans_check(struct totals *x, struct arena *a, const struct vec *lines)
+{
+	struct orphans_run *run = arena_alloc(a, sizeof(*run));
+	struct map seen = { 0 };
+
+	vec_foreach (struct usage_line *, l, lines)
+		if (l->orphan && !map_get(&seen, span_of(l->orphan))) {
+			map_set(a, &seen, span_of(l->orphan), l);
+			vec_add(a, &run->applications, arena_dup(a, l->orphan));
+		}
+	if (run->applications.n == 0)
+		return false;
+	run->txn = (struct txn){ .arena = a,
+		.portal = x->portal,
+		.caller.user = "portal-svc",
+		.now_s = now_s(x),
+		.clock = &x->clock };
+	txn_run(&run->txn, orphans_handle, &x->kube);
+	audit_log(&run->txn);
+	if (run->txn.response.status >= 400)
+		log_error("background task failed, will retry", kv_str("what", "orphans"),
+			kv_str("err", run->txn.response.body));
+	return true;
+}
+
+/* Notes in the bill each day with calls of orphans. */
+static bool orphans_mark(
+	struct totals *x, struct arena *a, const struct vec *lines, struct err *err)
+{
+	struct map days = { 0 };
+
+	vec_foreach (struct usage_line *, l, lines) {
+		const int64_t day = l->time_s / TOTAL_DAY_S;
+
+		if (!l->orphan || map_get(&days, MAP_KEY(day)))
+			continue;
+		map_set(a, &days, MAP_KEY(day), l);
+		if (!bills_mark(x->bus, month_of(a, l->time_s), MONTH_ORPHANS, l->time_s, err))
+			return false;
+	}
+	return true;
+}
+
 /* ---- adding up ---- */
 
 /* Sorts by subject, and the oldest line of each subject first. */
@@ -374,6 +437,25 @@ static bool is_from_its_namespace(struct arena *a, const struct bus_record *even
 			      arena_printf(a, "evt.usage.%.*s.", (int)strcspn(api, "/"), api));
 }
 
+/* Sets *ret to the events' lines. Returns false if some calls could not be counted. */
+static bool lines_read(struct totals *x, struct arena *a, const struct cursor *c,
+	const struct vec *events, struct vec *ret)
+{
+	bool is_complete = true;
+
+	*ret = (struct vec){ .n = 0 };
+	vec_foreach (const struct bus_record *, e, events) {
+		const struct usage_event event = {
+			.gateway = e->ce_subject, .text = e->text, .position = c->base + e->sequence
+		};
+
+		if (is_from_its_namespace(a, e) &&
+			!usage_event_read(a, x->portal, &event, now_s(x), ret))
+			is_complete = false;
+	}
+	return is_complete;
+}
+
 /* Adds the next events to the totals, unless another replica holds the lease. Sets *ret_more if
  * further events are waiting. */
 static bool add_events(struct totals *x, bool *ret_more, struct err *err)
@@ -406,19 +488,15 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
 	if (!c.month && !cursor_begin(x, a, &c, err))
 		return false;
-	/* Events may be missing if sequence numbers were skipped. */
-	is_complete = last - c.after == (int64_t)events.n;
-	vec_foreach (const struct bus_record *, e, &events) {
-		if (!is_from_its_namespace(a, e))
-			continue;
-		const struct usage_event event = {
-			.gateway = e->ce_subject, .text = e->text, .position = c.base + e->sequence
-		};
-
-		if (!usage_event_read(a, x->portal, &event, now_s(x), &lines))
-			is_complete = false; /* some calls could not be counted */
-	}
-	if (!is_complete && !cursor_mark_gap(x, a, &c, err))
+	is_complete = lines_read(x, a, &c, &events, &lines);
+	/* The check may have found applications that the cache lacked. */
+	if (orphans_check(x, a, &lines))
+		is_complete = lines_read(x, a, &c, &events, &lines);
+	/* Events may also be missing if sequence numbers were skipped. */
+	if ((!is_complete || last - c.after != (int64_t)events.n) &&
+		!cursor_mark_gap(x, a, &c, err))
+		return false;
+	if (!orphans_mark(x, a, &lines, err))
 		return false;
 	lines_distribute(a, &lines);
 	for (size_t next = 0; next < lines.n;)

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "lib/base/clock.h"
+#include "lib/kube/ops.h"
 
 struct bus;
 struct mailer;
@@ -14,8 +15,8 @@ struct portal;
 struct totals;
 
 /* Creates the aggregator. The bus, portal and mailer must outlive it. */
-struct totals *totals_new(
-	struct bus *bus, struct portal *portal, struct mailer *mailer, struct clock_ops clock);
+struct totals *totals_new(struct bus *bus, struct portal *portal, struct kube_ops kube,
+	struct mailer *mailer, struct clock_ops clock);
 void totals_free(struct totals *x); /* accepts NULL */
 
 /* Continues the current round of aggregation, or starts one that is due if may_begin is true.

@@ -93,6 +93,11 @@ struct json *bill_notes(struct arena *a, const struct vec *records, bool has_con
 		if (str_eq(mark, MONTH_GAP) && day)
 			json_add_str(a, notes,
 				arena_printf(a, "Totals may be missing on or before %s.", day));
+		if (str_eq(mark, MONTH_ORPHANS) && day)
+			json_add_str(a, notes,
+				arena_printf(a,
+					"The totals lack calls on %s, because their application no longer exists.",
+					day));
 		if (has_consumers && str_eq(mark, MONTH_CONSUMERS_GAP) && day)
 			json_add_str(a, notes,
 				arena_printf(a,

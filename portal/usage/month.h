@@ -15,7 +15,8 @@
  * Beside its outcomes, a plan may have `cost` and `estimatedCost`.
  *
  * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP. With
- * MONTH_CONSUMERS_GAP, only the totals of consumers are incomplete.
+ * MONTH_CONSUMERS_GAP, only the totals of consumers are incomplete. MONTH_ORPHANS marks a day with
+ * calls of an application that no longer exists, and which therefore have no owner.
  */
 #ifndef PORTAL_USAGE_MONTH_H
 #define PORTAL_USAGE_MONTH_H
@@ -32,6 +33,7 @@
 #define MONTH_END "end"
 #define MONTH_GAP "gap"
 #define MONTH_CONSUMERS_GAP "consumers"
+#define MONTH_ORPHANS "orphans"
 
 enum {
 	MONTH_SHARDS = 64,

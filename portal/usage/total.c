@@ -105,6 +105,13 @@ static const char *owner_of_line(struct arena *a, const struct portal *p,
 	return *app->owner ? app->owner : owner_remembered(a, p, id);
 }
 
+static bool line_was_denied(const struct json *line)
+{
+	const int64_t status = json_get_int(line, "status", 0);
+
+	return json_get(line, "fault") && (status == 401 || status == 403);
+}
+
 /* Sets the line's application, owner, plan and key from its keyId. applicationId would be
  * ambiguous, because other issuers use the same numbers. A keyId begins in one of two ways:
  *
@@ -130,8 +137,10 @@ static void identify_caller(
 	application_decode(
 		scratch, indexer_get(p->applications, scratch, p->ns, application), &app);
 	l->owner = arena_dup(a, owner_of_line(scratch, p, l, application, &app));
-	if (!l->owner)
+	if (!l->owner) {
+		l->orphan = line_was_denied(l->json) ? NULL : application;
 		return;
+	}
 	l->plan = arena_dup(a, plan_of_line(l, e ? application_subscription_to(&app, e) : NULL));
 	l->application = application;
 	is_api_key = dot[-1] == 'k';

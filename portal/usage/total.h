@@ -51,6 +51,8 @@ struct usage_line {
 	const char *application; /* an id, or TOTAL_OTHERS */
 	const char *key;	 /* the id of the secret or API key, or NULL */
 	const char *owner;	 /* NULL for TOTAL_OTHERS */
+	/* The id of an unknown application whose credential the gateway has accepted, or NULL. */
+	const char *orphan;
 	const char *plan;
 	const char *consumer; /* the name of a Security's consumer, or NULL */
 	const char *security; /* of that consumer */

@@ -12,6 +12,7 @@
 #include "portal/token/coverage.h"
 #include "portal/token/revocation/draft.h"
 #include "portal/token/revocation/family.h"
+#include "portal/token/revocation/orphans.h"
 
 #define LAST_NUMBER "999999999999" /* the highest that live_number_parse accepts */
 
@@ -94,6 +95,10 @@ static void add_suspended(void *arg, const struct application *app)
 
 void draft_add_suspensions(struct draft *d)
 {
+	const struct vec orphans = orphans_all(d->t);
+
+	vec_foreach (const char *, id, &orphans)
+		add_suspended(d, &(struct application){ .id = id });
 	json_foreach (s, suspensions_all(d->t))
 		applications_each(
 			d->t->portal->applications, json_get_str(s, "owner"), "", add_suspended, d);

@@ -40,7 +40,7 @@ void draft_add_deletion(struct draft *d, struct arena *a, const char *applicatio
 /* Adds an application's changed plans, its bindings, and its refusals at single documents. */
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app);
 
-/* Adds the applications of suspended owners. */
+/* Adds the applications of suspended owners, and the orphans (orphans.h). */
 void draft_add_suspensions(struct draft *d);
 
 #endif

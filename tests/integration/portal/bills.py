@@ -90,6 +90,11 @@ def days(application, n):
     )
 
 
+def orphan(api):
+    """Reports a call with the key of an application that does not exist."""
+    events(1, api, caller={"keyId": KEY.replace("P_B", "P_A")})
+
+
 def consumer(name, n, api="store"):
     """Reports n calls of a consumer."""
     caller = {"application": name, "consumer": {"security": "partners", "name": name, "plan": "pro"}}
@@ -131,6 +136,5 @@ def events(n, api="store", id_header="Nats-Msg-Id", caller=None):
 
 
 if __name__ == "__main__":
-    {"legacy": legacy, "statistics": statistics, "days": days, "events": events, "consumer": consumer}[sys.argv[1]](
-        *sys.argv[2:]
-    )
+    commands = {f.__name__: f for f in (legacy, statistics, days, events, orphan, consumer)}
+    commands[sys.argv[1]](*sys.argv[2:])

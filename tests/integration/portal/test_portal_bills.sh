@@ -78,7 +78,7 @@ test_1_statistics_do_not_evict_the_bill() {
 	bulk events 70
 	eventually ann_has 70
 	# A new installation has lost nothing.
-	bill "$month" .missing | fails grep -E 'may be missing|consumers'
+	bill "$month" .missing | fails grep -E 'may be missing|consumers|no longer exists'
 	# The first events expire, so they cannot be counted again.
 	request watcher "\$JS.API.STREAM.UPDATE.USAGE" "$(stream USAGE '.config.max_msgs = 5 | .config')"
 	bulk statistics 200
@@ -152,13 +152,13 @@ test_4_a_restore_brings_back_the_bill_of_its_backup() { # full (outages): it wai
 	eventually ann_has 7
 	streams backup "$TMP/current"
 
-	streams restore "$TMP/released"
+	streams restore --replace "$TMP/released"
 	run_watcher
 	eventually expect '[15,1]' rows_and_notes 0
 	bulk events 1
 	eventually ann_has 1
 
-	streams restore "$TMP/current"
+	streams restore --replace "$TMP/current"
 	bulk events 1
 	eventually ann_has 8
 }
@@ -227,6 +227,7 @@ test_8_a_report_covers_only_the_days_that_the_bus_still_has() {
 test_9_apictl_prints_the_bill_and_the_callers_of_consumers() {
 	local apictl=$bin/apictl password
 	usage() { "$apictl" usage "$@" 2>"$TMP/notes" | tr -s " "; }
+	has_orphan_note() { bill "$month" .missing | grep 'their application no longer exists'; }
 	refuses() { { fails "$apictl" usage "${@:2}"; } 2>&1 | grep -F -- "$1"; }
 	new_bus
 	legacy_cursor
@@ -239,11 +240,14 @@ test_9_apictl_prints_the_bill_and_the_callers_of_consumers() {
 	bulk events 1
 	bulk consumer ann 2
 	bulk consumer bolt 4 news
+	bulk orphan news
 	eventually expect "OWNER KIND API VERSION PLAN CALLS SUCCEEDED 4XX 5XX REFUSED SANDBOX COST ESTIMATED SECURITY
 ann consumer default/store v1 pro 2 2 0 0 0 0 0 0 partners
 ann portal default/store v1 Business 1 1 0 0 0 0 0 0 <none>
 bolt consumer default/news v1 pro 4 4 0 0 0 0 0 0 partners" usage --month "$month"
 	grep '^Note: The totals of consumers are incomplete' "$TMP/notes"
+	eventually has_orphan_note
+	same 1 "$(curl -sf "$portal/gateway/live/v2" | grep -c ' suspended$')"
 	same "$(get "usage/$month.csv")" "$("$apictl" usage --month "$month" -o csv -e k8s)"
 	eventually expect "CALLER KIND OWNER SECURITY API VERSION CALLS
 ann consumer <none> partners default/store v1 2

@@ -173,6 +173,34 @@ static void foreign_keys_and_damaged_events_count_for_no_application(void **stat
 		assert_string_equal(l->application, TOTAL_OTHERS);
 }
 
+static void only_accepted_calls_of_an_unknown_application_reveal_an_orphan(void **state)
+{
+	static const struct {
+		const char *line;
+		bool is_orphan;
+	} cases[] = {
+		{ "'status':200", true },
+		{ "'status':403", true },
+		{ "'status':429,'fault':900804", true },
+		{ "'status':401,'fault':900901", false },
+		{ "'status':403,'fault':900908", false },
+	};
+	struct scene *s = *state;
+
+	put_running(s, "Shop", "v1", "");
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct usage_line *l = lines_of(
+			s, 1, TODAY, arena_printf(s->a, "{" KEY ",'count':1,%s}", cases[i].line))
+						     ->at[0];
+
+		assert_true(str_eq(l->orphan, cases[i].is_orphan ? APPLICATION : NULL));
+	}
+	put_both(s);
+	const struct usage_line *known = lines_of(s, 1, TODAY, "{" KEY ",'count':1}")->at[0];
+
+	assert_null(known->orphan);
+}
+
 static void total_always_fits_into_a_message(void **state)
 {
 	struct scene *s = *state;
@@ -325,14 +353,14 @@ static void consumers_beyond_the_size_of_a_record_count_as_others(void **state)
 		str_init(&text, s->a, JSON_MAX_TEXT);
 		for (int i = 0; i < 1500; i++)
 			str_addf(&text,
-				"%s{'consumer':{'security':'s%d-%d','name':'acme'},'count':99999999999," GET_B
+				"%s{'consumer':{'security':'s%d-%d','name':'acme'},'count':9999999999," GET_B
 				"}",
 				i > 0 ? "," : "", position, i);
 		records_add(s, records, lines_of(s, position, TODAY, text.ptr));
 	}
 	json_foreach (c, callers_of(s, api, records))
 		calls += json_get_int(c, "calls", 0);
-	assert_int_equal(calls, 3000 * 99999999999);
+	assert_int_equal(calls, 3000 * 9999999999);
 }
 
 static void an_operation_names_the_consumers_that_call_it(void **state)
@@ -625,6 +653,7 @@ int main(void)
 		SCENE_TEST(calls_of_tools_count_for_the_tool_and_its_operation),
 		SCENE_TEST(event_that_is_read_again_counts_once),
 		SCENE_TEST(foreign_keys_and_damaged_events_count_for_no_application),
+		SCENE_TEST(only_accepted_calls_of_an_unknown_application_reveal_an_orphan),
 		SCENE_TEST(total_always_fits_into_a_message),
 		SCENE_TEST(removed_operation_names_its_callers),
 		SCENE_TEST(an_event_that_spans_midnight_counts_for_its_first_day),
