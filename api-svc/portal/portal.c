@@ -63,16 +63,11 @@ static void portal_fields_set(struct arena *a, struct json *spec, const struct a
 	json_set_str(a, spec, "category", from->category);
 }
 
-/* Marks an API whose author has not decided who may call it. It admits the portal's tokens only
- * through the default Security, so its subscriptions need approval. */
-static void set_unoffered(struct json *spec, const struct inputs *in)
+bool portal_lists_unoffered(const struct inputs *in)
 {
-	const struct json *manifest = json_get(in->world->root, "spec");
+	const struct json *spec = json_get(in->world->root, "spec");
 
-	if (json_get(manifest, "portal") || json_len(json_get(manifest, "security")) > 0)
-		json_remove(spec, "unoffered");
-	else
-		json_set_bool(in->arena, spec, "unoffered", true);
+	return portal_config(in) && !json_get(spec, "portal") && !json_get(spec, "security");
 }
 
 /* Returns the fields of a PortalAPI's spec that control access, by the portal's names for them. */
@@ -211,7 +206,8 @@ static void portal_apis_apply(
 		if (!spec)
 			continue;
 		portal_fields_set(p->arena, spec, &in->api.portal);
-		set_unoffered(spec, in);
+		json_set(p->arena, spec, "unoffered",
+			portal_lists_unoffered(in) ? json_boolean(p->arena, true) : NULL);
 		scopes_restrict(in, spec);
 		set_deprecated(spec, in, i);
 		set_edited(spec, in);

@@ -16,6 +16,10 @@ struct pod;
 
 void portal_need(const struct inputs *in, struct needs *n);
 
+/* Returns whether the portal lists the API although it names neither security nor portal. Its
+ * author has not decided who may call it, so its subscriptions need approval. */
+bool portal_lists_unoffered(const struct inputs *in);
+
 /* How far the API has progressed in this reconcile. */
 struct portal_stage {
 	bool is_valid;			 /* the documents and all their references are valid */

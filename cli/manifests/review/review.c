@@ -9,6 +9,7 @@
 #include "cli/manifests/review/findings.h"
 #include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/release.h"
+#include "cli/manifests/review/unoffered.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -98,4 +99,5 @@ void review_gateway(
 	if (build.contract && root.kind == KIND_API)
 		guards_review(&r, &in, build.contract);
 	release_review_gateway(&r, &in);
+	unoffered_review(&r, &in);
 }
