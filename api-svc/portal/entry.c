@@ -13,6 +13,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/hidden.h"
 #include "lib/api/document/published.h"
+#include "lib/api/host.h"
 #include "lib/api/host_fields.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"

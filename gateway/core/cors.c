@@ -198,8 +198,8 @@ static bool page_is_own(const struct origin *page, const struct core_request *r)
 	if (!span_is_nocase(page->scheme, "https") &&
 		!(is_plain && span_is_nocase(page->scheme, "http")))
 		return false;
-	return origin_parse_authority(only(r, "host"), &own) && origin_has_host(page, own.host) &&
-	       origin_has_port(page, own.port);
+	return origin_parse_authority(request_called_host(r), &own) &&
+	       origin_has_host(page, own.host) && origin_has_port(page, own.port);
 }
 
 /* Sec-Fetch-Site decides whether the page is the API's own, because a proxy may have changed Host.

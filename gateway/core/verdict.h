@@ -23,6 +23,9 @@ struct core_request {
 	enum method method;
 	struct span method_name; /* as the client sent it, for messages */
 	struct span target;	 /* raw request target: path and query, not decoded */
+	/* The host in the caller's URL. The header Host has the one that is passed on, which may
+	 * differ (http/hosts.h). If this is empty, that header has both. */
+	struct span called_host;
 	/* Looks up a request header by its lower-case name, and returns false if it is absent.
 	 * *ret_n is greater than 1 if it is repeated. */
 	bool (*header)(void *arg, const char *name, struct span *ret, size_t *ret_n);
@@ -56,6 +59,14 @@ struct core_request {
 
 	struct mcp_exchange *mcp; /* from the previous verdict about this request */
 };
+
+static inline struct span request_called_host(const struct core_request *r)
+{
+	struct span host = r->called_host;
+	size_t n;
+
+	return host.n > 0 || r->header(r->arg, "host", &host, &n) ? host : span_of("");
+}
 
 /* The CORS headers of every response to a request; see cors.h. */
 struct cors {

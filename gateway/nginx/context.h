@@ -27,6 +27,7 @@ struct ctx {
 	/* The request, as request.c finds it. */
 	struct span id;		 /* X-Request-ID */
 	struct span client;	 /* the client's IP address */
+	struct span called_host; /* as in struct core_request */
 	ngx_uint_t http_version; /* of the client */
 	size_t head_bytes;	 /* the memory that the request line and headers take */
 	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
@@ -114,7 +115,7 @@ static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 	return ctx->apim->contract->common_api;
 }
 
-/* Returns the caller's Host header, which is empty if there is none. */
+/* Returns the Host header as it is passed on, which is empty if there is none. */
 static inline struct span request_host(const ngx_http_request_t *r)
 {
 	return r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of("");

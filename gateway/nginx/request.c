@@ -160,6 +160,15 @@ static bool unserved_decide(struct ctx *ctx)
 	return true;
 }
 
+/* Changes the header itself, so that guards, hooks, the cache and the backend see the same host. */
+static void host_replace(ngx_http_request_t *r, struct ctx *ctx)
+{
+	ctx->called_host = request_host(r);
+	if (r->headers_in.host)
+		r->headers_in.host->value =
+			span_to_ngx(host_to_pass_on(ctx->arena, &ctx->selection, ctx->called_host));
+}
+
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const bool fits = headers_fit(r, m, &ctx->head_bytes);
@@ -174,6 +183,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	ctx->is_https = reported == TRANSPORT_BOTH ? client_is_tls(r) : reported == TRANSPORT_HTTPS;
 	ctx->lacks_https = reported == TRANSPORT_HTTP && apim_root_of(r)->requires_https;
 	variable_set_forwarded_for(r, forwarded_for);
+	host_replace(r, ctx);
 	if (m->contract->compresses)
 		compression_restore_etags(r, ctx);
 	/* Before all guards, but a client must not remove its proxy's X-Forwarded-For. */
@@ -199,6 +209,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.method = method_parse((const char *)r->method_name.data, r->method_name.len),
 		.method_name = span_of_ngx(&r->method_name),
 		.target = span_of_ngx(&r->unparsed_uri),
+		.called_host = ctx->called_host,
 		.header = header_find,
 		.headers = headers_collect,
 		.poll = wait_poll,

@@ -83,6 +83,14 @@ const char *host_expected(const char *text, const char *otherwise)
 	return otherwise;
 }
 
+const char *hosts_first_exact(const struct vec *names)
+{
+	vec_foreach (const char *, name, names)
+		if (!host_is_wildcard(name))
+			return name;
+	return NULL;
+}
+
 bool hosts_overlap(const struct vec *x, const struct vec *y)
 {
 	vec_foreach (const char *, name, x)

@@ -38,6 +38,9 @@ const char *host_expected(const char *text, const char *otherwise);
 
 bool host_is_wildcard(const char *name);
 
+/* Returns the first of these names that is not a wildcard, or NULL. */
+const char *hosts_first_exact(const struct vec *names);
+
 /* Returns whether two members' hosts (const char *) have a common entry. An empty list shares every
  * host, while a wildcard and a name that it matches are different hosts. */
 bool hosts_overlap(const struct vec *x, const struct vec *y);

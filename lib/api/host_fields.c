@@ -128,11 +128,3 @@ const char *host_list_obstacle(
 			gateway, name, host->redirect_to);
 	return NULL;
 }
-
-const char *hosts_first_exact(const struct vec *names)
-{
-	vec_foreach (const char *, name, names)
-		if (!host_is_wildcard(name))
-			return name;
-	return NULL;
-}

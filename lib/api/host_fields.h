@@ -24,7 +24,4 @@ const struct host *host_list_find(const struct vec *list, const char *name);
 const char *host_list_obstacle(
 	struct arena *a, const struct vec *list, const char *name, const char *gateway);
 
-/* Returns the first of these names that is not a wildcard, or NULL. */
-const char *hosts_first_exact(const struct vec *names);
-
 #endif

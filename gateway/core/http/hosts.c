@@ -1,15 +1,21 @@
 #include "gateway/core/http/hosts.h"
 
+#include <ctype.h>
+
 #include "gateway/core/http/members.h"
 #include "gateway/core/http/origin.h"
 #include "lib/api/host.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
+#include "lib/base/str.h"
 
 /* What a gateway serves at one host, besides the members without hosts. */
 struct site {
 	struct member_table *members;
 	const char *redirect_to;
+	/* The site of a Service has one of these, which replaces the caller's Host. */
+	const char *exact_host;
+	const char *service_host;
 };
 
 struct host_table {
@@ -41,6 +47,16 @@ struct host_table *host_table_new(struct arena *a, const struct vec *hosts, cons
 	return t;
 }
 
+static struct site *service_add(struct host_table *t, const char *name, const struct vec *hosts)
+{
+	struct site *site = site_add(t->arena, &t->services, span_of(name));
+
+	site->exact_host = arena_dup(t->arena, hosts_first_exact(hosts));
+	if (!site->exact_host)
+		site->service_host = arena_printf(t->arena, "%s.%s.svc", name, t->ns);
+	return site;
+}
+
 /* Returns the tables (struct member_table *) of a member's hosts, and notes the dropped ones. */
 static struct vec tables_ensure(
 	struct arena *tmp, struct host_table *t, const char *name, const struct vec *hosts)
@@ -50,7 +66,7 @@ static struct vec tables_ensure(
 	if (hosts->n == 0)
 		vec_add(tmp, &tables, t->everywhere);
 	else
-		vec_add(tmp, &tables, site_add(t->arena, &t->services, span_of(name))->members);
+		vec_add(tmp, &tables, service_add(t, name, hosts)->members);
 	vec_foreach (const char *, host, hosts) {
 		const struct site *site = map_get(&t->listed, host_key(host));
 
@@ -133,6 +149,23 @@ static bool request_find_site(const struct host_table *t, const struct host_requ
 	return true;
 }
 
+/* Returns the Host that the site's members get instead of the caller's, or NULL. Any domain may
+ * follow a Service's name, so the caller's would let it choose a host that the member does not
+ * list. The Service's port does not belong to an exact host. */
+static const char *site_host(struct arena *a, const struct site *site, struct span sent)
+{
+	const struct span port = span_from(sent, span_before(sent, ':').n);
+
+	if (site->exact_host)
+		return arena_dup(a, site->exact_host);
+	if (site->service_host)
+		return arena_printf(a, "%s%.*s", site->service_host, (int)port.n, port.at);
+	for (size_t i = 0; i < sent.n; i++)
+		if (isupper((unsigned char)sent.at[i]))
+			return str_lower(a, arena_dupn(a, sent.at, sent.n));
+	return NULL;
+}
+
 struct host_selection host_table_select(
 	struct arena *a, const struct host_table *t, const struct host_request *r)
 {
@@ -154,9 +187,22 @@ struct host_selection host_table_select(
 	if (site) {
 		const struct member_claim own = member_table_find(a, site->members, path);
 
-		if (own.member && own.n_segments >= claim.n_segments)
+		if (own.member && own.n_segments >= claim.n_segments) {
 			claim = own;
+			selection.host = site_host(a, site, r->host);
+		}
 	}
 	selection.member = claim.member;
 	return selection;
+}
+
+struct span host_to_pass_on(struct arena *a, const struct host_selection *s, struct span sent)
+{
+	const struct span host = s->host ? span_of(s->host) : sent;
+	const struct span name = span_before(host, ':');
+
+	if (name.n < 2 || name.at[name.n - 1] != '.')
+		return host;
+	return span_of(arena_printf(
+		a, "%.*s%.*s", (int)name.n - 1, name.at, (int)(host.n - name.n), host.at + name.n));
 }

@@ -39,6 +39,7 @@ struct host_request {
  * "/health/", which belong to the pod. */
 struct host_selection {
 	void *member;
+	const char *host; /* what the member gets as Host; NULL if that is the caller's */
 	const char *redirect_to;
 	uint16_t port; /* of the Host header, or 0 */
 	bool is_malformed;
@@ -46,5 +47,9 @@ struct host_selection {
 
 struct host_selection host_table_select(
 	struct arena *a, const struct host_table *t, const struct host_request *r);
+
+/* Returns the Host that backends and authorization services get for the caller's. It has no last
+ * dot, which would evade their rules for a name. `s` is zero in a dedicated gateway. */
+struct span host_to_pass_on(struct arena *a, const struct host_selection *s, struct span sent);
 
 #endif

@@ -50,7 +50,7 @@ static const char *url_of(
 		d->a, &(struct route){ .api = api, .rest = span_of(path) }, span_of(""));
 
 	if (!host_is_valid(host))
-		host = header_first(d, "host");
+		host = request_called_host(d->request);
 	if (!host_is_valid(host))
 		host = span_of("localhost");
 	return arena_printf(d->a, "http%s://%.*s%.*s", is_tls ? "s" : "", (int)host.n, host.at,

@@ -52,6 +52,9 @@ def a_route_passes_on_the_host_to_an_application_in_the_cluster(world, _, is_mem
     edit(*passing, *others)
     for each in passing + others:
         assert passes_host(world, gateway, each["path"].replace("*", "x")) == (each in passing), each
+    for sent, protocol in zip(("Shop.example.", "shop.example.:8443"), PROTOCOLS, strict=True):
+        headers = received(gateway, protocol, "/on/x", f"-HHost: {sent}")
+        assert headers["Host"] == headers["X-Forwarded-Host"] == sent.replace("example.", "example")
     edit(route(world, "service", "web"), route(world, "same", "web", "/shop"), basePath="/shop")
     assert [passes_host(world, gateway, path) for path in ("/shop/service/x", "/shop/same/x")] == [False, True]
     edit(route(world, "service", "web"), preserveHost=False)
