@@ -76,10 +76,18 @@ void core_decide(
 void core_cors_unrouted(
 	const struct core *core, struct arena *a, const struct core_request *r, struct cors *ret);
 
+/* The host at which a call has arrived. Backends always get it, at least in X-Forwarded-Host. */
+struct public_site {
+	struct span host;
+	/* Returns whether another member of the gateway serves a path at this host. */
+	bool (*is_path_of_neighbour)(void *arg, struct span path);
+	void *arg;
+};
+
 /* Returns the gateway's URL for the Location of a backend's response with this status. A URL that
  * does not mean a path of the backend is returned unchanged. */
 struct span core_redirect(const struct core *core, struct arena *a, const struct verdict *v,
-	unsigned int status, struct span location);
+	const struct public_site *site, unsigned int status, struct span location);
 
 /* Makes a Location relative if it has http:// and the caller's host. Call it for a caller that uses
  * HTTPS, whose scheme the backend may not know. */
@@ -92,8 +100,8 @@ bool core_redirect_hides_health(
 	struct arena *a, const struct verdict *v, struct span host, struct span location);
 
 /* Works like core_redirect for each URL of a Link header (RFC 8288). */
-struct span core_redirect_links(
-	const struct core *core, struct arena *a, const struct verdict *v, struct span links);
+struct span core_redirect_links(const struct core *core, struct arena *a, const struct verdict *v,
+	const struct public_site *site, struct span links);
 
 /* A Set-Cookie of that backend, with the Path that callers see. */
 struct span core_redirect_cookie(struct arena *a, const struct verdict *v,

@@ -57,9 +57,10 @@ static const struct contract_path *documented_path(
 struct location {
 	bool has_origin;
 	bool is_https;
-	bool has_public_host; /* its host is the caller's, which the backend has received */
+	bool has_public_host;	 /* its host is the caller's, which the backend has received */
+	bool may_mean_neighbour; /* another member of the gateway */
 	struct origin origin;
-	struct origin public_host; /* the client's Host header; zero if the backend got its own */
+	struct origin public_host; /* the client's Host header */
 	struct span path;	   /* with query and fragment; begins with a slash */
 	unsigned int status;	   /* of the response; 0 for a URL in a Link header */
 };
@@ -321,6 +322,9 @@ static const char *location_translate(const struct core *core, struct arena *a,
 	const bool is_certain = location_means_backend(a, v, l, t, own) &&
 				(!is_public || location_toggles_slash(a, v, l, t) ||
 					!location_has_public_prefix(core, v, l, t, own, as_sent));
+
+	if (l->may_mean_neighbour && !is_certain)
+		return NULL;
 	const struct span path = span_before(span_before(rest, '#'), '?');
 	const char *moved = caller_path_find(core, a, v, t, path, is_certain);
 
@@ -394,15 +398,18 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 }
 
 struct span core_redirect(const struct core *core, struct arena *a, const struct verdict *v,
-	unsigned int status, struct span location)
+	const struct public_site *site, unsigned int status, struct span location)
 {
 	const char *rewritten = NULL;
 	struct location l;
 
 	if (v->operation->traffic->redirects == REDIRECTS_NONE ||
-		!location_parse(a, location, v->host, &l))
+		!location_parse(a, location, site->host, &l))
 		return location;
 	l.status = status;
+	/* A backend that gets its own name as Host may have the public one in its configuration. */
+	l.may_mean_neighbour = l.has_public_host && v->host.n == 0 && location_is_public(&l) &&
+			       site->is_path_of_neighbour(site->arg, span_before(l.path, '#'));
 	for (size_t i = 0; !rewritten && i < v->endpoint->n_urls; i++)
 		rewritten = location_map(
 			core, a, v, &l, &core->contract->targets[v->endpoint->targets[i]]);
@@ -430,8 +437,8 @@ bool core_redirect_hides_health(
 	       span_is(span_before(l.path, '?'), "/health/");
 }
 
-struct span core_redirect_links(
-	const struct core *core, struct arena *a, const struct verdict *v, struct span links)
+struct span core_redirect_links(const struct core *core, struct arena *a, const struct verdict *v,
+	const struct public_site *site, struct span links)
 {
 	bool is_quoted = false;
 	struct str s;
@@ -446,7 +453,7 @@ struct span core_redirect_links(
 			is_quoted = !is_quoted;
 		} else if (!is_quoted && links.at[i] == '<') {
 			const struct span url = span_before(span_from(links, i + 1), '>');
-			const struct span rewritten = core_redirect(core, a, v, 0, url);
+			const struct span rewritten = core_redirect(core, a, v, site, 0, url);
 
 			str_addn(&s, rewritten.at, rewritten.n);
 			i += url.n;

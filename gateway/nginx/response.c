@@ -26,6 +26,7 @@
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response_body.h"
+#include "gateway/nginx/revision/members.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/failure.h"
 #include "lib/base/str.h"
@@ -200,6 +201,20 @@ static ngx_int_t hop_by_hop_remove(ngx_http_request_t *r, struct ctx *ctx UNUSED
 	return NGX_OK;
 }
 
+static bool path_is_of_neighbour(void *arg, struct span path)
+{
+	const struct ctx *ctx = arg;
+	const struct apim_member *member =
+		member_routes_find(ctx->arena, request_host(ctx->request), path);
+
+	return member && member != ctx->apim->member;
+}
+
+static struct public_site site_of(struct ctx *ctx)
+{
+	return (struct public_site){ request_host(ctx->request), path_is_of_neighbour, ctx };
+}
+
 static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_table_elt_t *h =
@@ -207,14 +222,15 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (!h)
 		return NGX_OK;
-	struct span url = core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict,
+	const struct public_site site = site_of(ctx);
+	struct span url = core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict, &site,
 		(unsigned int)r->headers_out.status, span_of_ngx(&h->value));
 
-	if (core_redirect_hides_health(ctx->arena, &ctx->verdict, request_host(r), url))
+	if (core_redirect_hides_health(ctx->arena, &ctx->verdict, site.host, url))
 		return response_refuse(ctx, REFUSAL_HEALTH_REDIRECT,
 			"the gateway answers /health/ itself: add a route or rule for only GET /health, with backendPath: /health/");
 	if (ctx->is_https)
-		url = core_redirect_keep_https(ctx->arena, &ctx->verdict, request_host(r), url);
+		url = core_redirect_keep_https(ctx->arena, &ctx->verdict, site.host, url);
 	h->value = span_to_ngx(url);
 	compat_location_keep_relative(r);
 	return NGX_OK;
@@ -223,9 +239,12 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 static ngx_int_t links_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 {
 	header_foreach (h, &r->headers_out.headers)
-		if (h->hash != 0 && header_is(h, "link"))
+		if (h->hash != 0 && header_is(h, "link")) {
+			const struct public_site site = site_of(ctx);
+
 			h->value = span_to_ngx(core_redirect_links(apim_of(r)->core, ctx->arena,
-				&ctx->verdict, span_of_ngx(&h->value)));
+				&ctx->verdict, &site, span_of_ngx(&h->value)));
+		}
 	return NGX_OK;
 }
 

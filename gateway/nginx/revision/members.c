@@ -75,3 +75,10 @@ struct apim *member_routes_select(const ngx_http_request_t *r, struct span host,
 	*ret_has_problem_errors = root->hosts.n > 0;
 	return root->member->current;
 }
+
+const struct apim_member *member_routes_find(struct arena *a, struct span host, struct span path)
+{
+	const struct host_request request = { .host = host, .target = path };
+
+	return routes.arena ? host_table_select(a, routes.table, &request).member : NULL;
+}

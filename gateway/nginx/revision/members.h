@@ -21,4 +21,8 @@ void member_routes_clear(void);
 struct apim *member_routes_select(const ngx_http_request_t *r, struct span host, struct arena *a,
 	struct host_selection *ret, bool *ret_has_problem_errors);
 
+/* Returns the member that would serve the path at this host, or NULL, as always in a dedicated pod.
+ */
+const struct apim_member *member_routes_find(struct arena *a, struct span host, struct span path);
+
 #endif

@@ -7,11 +7,12 @@ import socket
 import pytest
 
 from support import streams
+from support.authorization import Service
 from support.calls import call
 from support.host_names import PROTOCOLS, HostPod
-from support.routed import serve
+from support.routed import received, serve
 from support.shared import api
-from support.traffic import url
+from support.traffic import say, url
 from support.world import PATIENCE, Load, free_port, running, wait
 
 WWW, API, APPS, ADMIN = "www.acme.test", "api.acme.test", "*.apps.acme.test", "admin.apps.acme.test"
@@ -66,6 +67,50 @@ def a_host_selects_members_however_it_is_spelt(world, _):
     assert (response.headers["Content-Type"], json.loads(response.body)["status"]) == (PROBLEM, 404)
     assert pod.gateway.logged("/nobody")[0]["host"] == API
     return pod.gateway
+
+
+@pytest.mark.story
+def a_member_gets_only_the_hosts_of_its_manifest(world, _):
+    with running(Service()) as service:
+        pod = HostPod(world, WWW, API, APPS)
+        fields = {
+            "preserveHost": True,
+            "authorization": service.setting(protocol="forward"),
+            "headers": {"request": {"fromRequest": {"X-Url": "url"}}},
+        }
+        pod.add(*pod.member("site", "/", [APPS, WWW, API], **fields))
+        pod.add(*pod.member("apps", "/v2", ["*.b.test"], **fields))
+        gateway = pod.gateway.start()
+        for sent, path, passed in (
+            ("site.online.svc.evil.test", "/x", WWW),
+            ("Site.online.svc.cluster.local.:9095", "/x", WWW),
+            ("site", "/x", WWW),
+            ("apps.online.svc.evil.test.:9095", "/v2/x", "apps.online.svc:9095"),
+            (f"{API.upper()}.:8443", "/x", f"{API}:8443"),
+            ("A.apps.acme.test.", "/x", "a.apps.acme.test"),
+        ):
+            for protocol in PROTOCOLS:
+                headers = received(gateway, protocol, path, f"-HHost: {sent}")
+                hosts = headers["Host"], headers["X-Forwarded-Host"], service.inputs.pop()["x-forwarded-host"]
+                assert (*hosts, headers["X-Url"]) == (*3 * [passed], f"https://{passed}{path}"), sent
+    return gateway
+
+
+@pytest.mark.story
+def a_redirect_to_the_callers_host_gets_the_base_path_unless_it_means_a_neighbour(world, _):
+    pod = HostPod(world, WWW)
+    pod.add(*pod.member("uploads", "/uploads", [WWW]))
+    pod.add(*pod.member("login", "/auth", [WWW]))
+    gateway = pod.gateway.start()
+    for host, status, path, expected in (
+        (WWW, 302, "/next", "/uploads/next"),
+        (WWW, 302, "/auth/start?a#b", "/auth/start?a#b"),
+        (WWW, 201, "/auth/7", "/uploads/auth/7"),
+        ("uploads.online.svc", 302, "/next", "/uploads/next"),
+    ):
+        response = call(gateway, "/uploads" + say("", f"Location:https://{WWW}{path}", status=status), {"Host": host})
+        assert response.headers["Location"] == f"https://{WWW}{expected}"
+    return gateway
 
 
 @pytest.mark.story
@@ -174,7 +219,7 @@ def members_at_two_hosts_keep_their_own_guards_metadata_and_streams(world, _):
         for host in (ADMIN, "admin.online.svc"):
             statuses = [call(gateway, "/", {"Host": host}, source=f"127.0.0.{n}").status for n in (1, 2)]
             assert statuses == [403, 200]
-        for host in (WWW, API):
+        for host in (WWW, API, "a.online.svc"):
             metadata = call(gateway, "/.well-known/oauth-protected-resource/v1/mcp", {"Host": host})
             assert json.loads(metadata.body)["resource"] == f"http://{host}/v1/mcp"
         tunnel = streams.WebSocket(gateway, "/stream")
