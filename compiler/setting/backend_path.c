@@ -92,6 +92,14 @@ static bool rest_read(const struct setting *s, struct backend_path *p)
 	return true;
 }
 
+/* A route forwards both endings of its path, and a backend such as Django redirects between them.
+ */
+static bool last_slash_is_kept(const struct model_operation *op, const struct backend_path *p)
+{
+	return op->route && !str_ends(op->template, "/*") && !op->has_last_slash &&
+	       !p->has_last_slash && !str_eq(op->template, "/") && !str_eq(p->template, "/");
+}
+
 void backend_path_read(const struct setting *s)
 {
 	struct arena *a = s->r->a;
@@ -122,6 +130,7 @@ void backend_path_read(const struct setting *s)
 	syntax_check(s, text, p);
 	if (!rest_read(s, p))
 		return;
+	p->keeps_last_slash = last_slash_is_kept(s->op, p);
 	s->op->contract.backend_path = p;
 	s->m->has_backend_paths = true;
 }

@@ -201,6 +201,9 @@ static const char *caller_path_find(const struct core *core, struct arena *a,
 	 * a redirect that adds a slash, which the client may follow with the same method. */
 	if (own && paths_are_equal(a, path, sent))
 		return arena_dupn(a, called.at, called.n);
+	if (own && own->keeps_last_slash && urls_are_alike(a, path, sent))
+		return arena_printf(a, "%.*s%s", (int)url_bare_path(called).n, called.at,
+			url_bare_path(path).n < path.n ? "/" : "");
 	if (!core->public_paths || (swapped && urls_are_alike(a, path, sent)))
 		return swapped;
 	const char *found = own_prefix_undo(core, a, v, t, path);

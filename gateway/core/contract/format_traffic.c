@@ -135,6 +135,7 @@ const struct form limits_form = { limits_rows, sizeof(OF), limits_finish };
 static const struct row backend_path_rows[] = {
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
 	{ "lastSlash", ROW_FLAG, ONE(has_last_slash) },
+	{ "keepsLastSlash", ROW_FLAG, ONE(keeps_last_slash) },
 	{ "sources", ROW_NUMBER, LIST(sources, n_sources, CONTRACT_MAX_SEGMENTS),
 		RANGE(1, CONTRACT_MAX_SEGMENTS) },
 	{ 0 } };

@@ -40,6 +40,11 @@ static struct span literal_encode(struct arena *a, struct span text)
 	return route_forward(a, &(struct route){ .rest = text }, span_of(""));
 }
 
+static bool slash_is_kept(const struct backend_path *p, struct span path)
+{
+	return p->keeps_last_slash && path.n > 0 && path.at[path.n - 1] == '/';
+}
+
 struct span backend_path_apply(struct arena *a, const struct backend_path *p, struct span forward)
 {
 	const struct span path = span_before(forward, '?');
@@ -64,7 +69,7 @@ struct span backend_path_apply(struct arena *a, const struct backend_path *p, st
 		str_addc(&s, '/');
 		str_addn(&s, text.at, text.n);
 	}
-	if (p->has_last_slash)
+	if (p->has_last_slash || slash_is_kept(p, path))
 		str_addc(&s, '/');
 	str_addn(&s, query.at, query.n);
 	return (struct span){ s.ptr, s.len };
@@ -131,6 +136,8 @@ const char *backend_path_reverse(
 		str_addc(&s, '/');
 		str_addn(&s, text.at, text.n);
 	}
+	if (slash_is_kept(p, path))
+		str_addc(&s, '/');
 	return s.len > 0 ? s.ptr : "/";
 }
 

@@ -14,7 +14,8 @@ struct backend_path {
 	 * as a parameter, and stands for all of the caller's path from its source on. */
 	const char *template;
 	bool has_last_slash;
-	uint32_t *sources; /* for each parameter, its segment in the caller's path, from 1 */
+	bool keeps_last_slash; /* the caller's, because an exact route has none in either path */
+	uint32_t *sources;     /* for each parameter, its segment in the caller's path, from 1 */
 	size_t n_sources;
 };
 

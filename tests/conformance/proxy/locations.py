@@ -1,6 +1,7 @@
 """The URLs in a backend's Location and Link, behind routes that change its paths."""
 
 import itertools
+import json
 import urllib.parse
 
 import pytest
@@ -33,6 +34,10 @@ def serve(world, *routes, is_member=False, document=STUB, **fields):
 
 def stripping(prefix="/notes", **settings):
     return {"path": prefix + "/*", "backendPath": "/*"} | settings
+
+
+def exact(path, backend_path):
+    return {"path": path, "methods": ["GET", "POST"], "backendPath": backend_path}
 
 
 def mapped(gateway, path, sent, status=302, method="GET"):
@@ -99,6 +104,50 @@ def beside_a_site_a_url_is_mapped_if_it_clearly_means_the_backend(world, _, is_m
     expect(gateway, "/hooks" + SAY, {f"{SAY}/": f"/hooks{SAY}/"}, status=307, method="POST")
     for status in 200, 201, 202:
         assert mapped(gateway, "/notes" + SAY, "/drafts/7", status, "POST") == ("/notes/drafts/7", "/drafts/7")
+    return gateway
+
+
+@pytest.mark.story
+def a_url_from_the_forwarded_host_gets_the_base_path(world, _):
+    gateway = serve(world, {"path": "/*"}, basePath="/shop")
+    rows = {
+        f"https://{HOST}/files/7": f"https://{HOST}/shop/files/7",
+        f"http://{HOST}/files/7?a": "/shop/files/7?a",
+        f"https://{HOST}/shop/files/7": None,
+        f"https://{HOST}:8443/files/7": None,
+        "https://cdn.test/files/7": None,
+    }
+    for status in 201, 302:
+        expect(gateway, "/shop" + SAY, rows, status=status)
+    return gateway
+
+
+@pytest.mark.story
+def an_exact_route_keeps_the_callers_last_slash(world, _):
+    gateway = serve(
+        world,
+        stripping("/ai"),
+        exact("/ai/login", "/login"),
+        exact("/users/{id}", "/people/{id}"),
+        exact("/added", "/to/"),
+        exact("/removed/", "/from"),
+        exact("/root", "/"),
+        exact("/say", SAY),
+        exact("/twin", SAY),
+    )
+    for path, bare, with_slash in (
+        ("/ai/login", "/login", "/login/"),
+        ("/users/7", "/people/7", "/people/7/"),
+        ("/added", "/to/", "/to/"),
+        ("/removed", "/from", "/from"),
+        ("/root", "/", "/"),
+    ):
+        targets = [json.loads(call(gateway, f"{path}{ending}?a=/").body)["target"] for ending in ("", "/")]
+        assert targets == [f"{bare}?a=/", f"{with_slash}?a=/"], path
+    backend = url(world.backend.port)
+    for method, status in ("GET", 301), ("POST", 308):
+        expect(gateway, "/twin", {f"{SAY}/?a": "/twin/?a", f"{backend}{SAY}/": "/twin/"}, status=status, method=method)
+    expect(gateway, "/say", {"/login/": "/ai/login/", "/people/7": "/users/7", "/people/7/#a": "/users/7/#a"})
     return gateway
 
 
