@@ -175,14 +175,35 @@ static struct vec alternatives_list(const struct decision *d)
 	return alternatives;
 }
 
+/* Returns whether the refused credential may be an API key in the place of a token. */
+static bool key_may_be_misplaced(const struct decision *d)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const enum refusal_id why = d->verdict->refusal;
+
+	/* With authHeader.scheme, a bearer token has been tried as a key. */
+	if (d->route.api->auth_scheme ||
+		(why != REFUSAL_TOKEN_NOT_ACCEPTED && why != REFUSAL_BASIC_NOT_ACCEPTED &&
+			why != REFUSAL_UNKNOWN_SCHEME && why != REFUSAL_NOT_THREE_PARTS &&
+			why != REFUSAL_INACTIVE))
+		return false;
+	for (size_t i = 0; i < op->n_requirements; i++)
+		if (op->requirements[i].is_key)
+			return true;
+	return false;
+}
+
 void missing_credentials_explain(struct decision *d)
 {
 	struct verdict *v = d->verdict;
-	const char *description = fault_find(refusals[REFUSAL_NO_CREDENTIALS].code)->description;
+	const int code = refusals[v->refusal].code;
 
 	/* Another description is more specific. The endpoint /apikey has no operation. */
-	if (!v->operation || v->description != description)
+	if (!v->operation || !v->refusal || v->description != fault_find(code)->description)
 		return;
+	if (code != refusals[REFUSAL_NO_CREDENTIALS].code && !key_may_be_misplaced(d))
+		return;
+	const char *description = v->description;
 	const struct vec alternatives = alternatives_list(d);
 
 	vec_foreach (const char *, text, &alternatives)

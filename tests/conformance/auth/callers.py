@@ -416,7 +416,7 @@ components: {securitySchemes: {keys: {type: apiKey, in: header, name: x-shop-key
         ("/jobs", key, "does not accept such keys"),
     ):
         hint, ordinary = fault(path, sent), fault(path, forged)
-        assert hint["description"].endswith(remedy) and "API key" not in ordinary["description"], (hint, ordinary)
+        assert hint["description"].endswith(remedy) and "was sent" not in ordinary["description"], (hint, ordinary)
         assert (hint["code"], hint["message"]) == (ordinary["code"], ordinary["message"])
     assert "API key" not in fault("/any", key, **{"x-shop-key": "wrong"})["description"]
     return gateway
