@@ -27,6 +27,8 @@ void compat_http2_end_after_next_request(ngx_connection_t *c); /* with GOAWAY */
 /* Sends GOAWAY on the request's connection, unless it has been sent or the protocol is HTTP/1.
  * Open streams continue, but a failed write ends them before this function returns. */
 void compat_http2_go_away(const ngx_http_request_t *r);
+/* Replaces client_body_timeout for one stream, and restarts it if it is running. */
+void compat_http2_body_timeout_set(ngx_http_request_t *r, struct arena *a, ngx_msec_t timeout_ms);
 /* Lets the responses on an HTTP/2 connection with TLS share one write in each turn of the event
  * loop. Other connections are unchanged. */
 void compat_http2_batch_writes(const ngx_http_request_t *r);

@@ -33,3 +33,19 @@ void compat_http2_batch_writes(const ngx_http_request_t *r)
 	if (r->stream && compat_client_connection(r)->send_chain == ngx_ssl_send_chain)
 		compat_client_connection(r)->send_chain = frames_send;
 }
+
+void compat_http2_body_timeout_set(ngx_http_request_t *r, struct arena *a, ngx_msec_t timeout_ms)
+{
+	const size_t bytes = ngx_http_max_module * sizeof(*r->loc_conf);
+	ngx_http_core_loc_conf_t *conf = arena_alloc(a, sizeof(*conf));
+	ngx_event_t *read = r->connection->read;
+
+	/* nginx restarts the timer from the location's configuration, so the request gets a copy.
+	 */
+	*conf = *(ngx_http_core_loc_conf_t *)ngx_http_get_module_loc_conf(r, ngx_http_core_module);
+	conf->client_body_timeout = timeout_ms;
+	r->loc_conf = memcpy(arena_alloc(a, bytes), r->loc_conf, bytes);
+	r->loc_conf[ngx_http_core_module.ctx_index] = conf;
+	if (read->timer_set)
+		ngx_add_timer(read, timeout_ms);
+}

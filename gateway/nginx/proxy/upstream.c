@@ -493,6 +493,9 @@ static bool response_is_accepted(ngx_http_request_t *r)
 
 	if (p->has_bad_status && p->session)
 		session_fail(p->session, !c->failover);
+	/* From now on the read timeout ends a quiet stream, and the client may just listen. */
+	if (is_accepted && p->ctx->is_grpc && r->reading_body)
+		compat_http2_body_timeout_set(r, p->ctx->arena, NGX_MAX_INT32_VALUE);
 	outcome_begin_response(&p->outcome, is_accepted);
 	return is_accepted;
 }
@@ -528,6 +531,9 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 	if (timeout_ms > 0) {
 		conf->connect_timeout = ngx_min(timeout_ms, CONNECT_MS);
 		conf->send_timeout = conf->read_timeout = timeout_ms;
+		/* While a stream is open and has no response, nginx times only the client. */
+		if (p->ctx->is_grpc)
+			compat_http2_body_timeout_set(p->ctx->request, p->ctx->arena, timeout_ms);
 	}
 	/* nginx sees a response that response_is_accepted rejects as an invalid header. */
 	if (p->retries > 0 || c->failover)
