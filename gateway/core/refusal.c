@@ -391,6 +391,11 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 503,
 		.reason = "no such plan",
 		.description = "The limits of your plan are not available yet" },
+	[REFUSAL_UNMETERED_WEBSOCKET] = { .status = 403,
+		.code = 900908,
+		.reason = "WebSocket under a limit on cost",
+		.description = "A limit on cost applies to this call, and the cost of a WebSocket "
+			       "cannot be measured. Use plain HTTP" },
 	[REFUSAL_CLIENT_BUDGET] = { .status = 429, .code = 429, .reason = "client budget" },
 
 	/* Hooks. */

@@ -53,6 +53,7 @@ struct core_request {
 	int64_t now_s;
 	int64_t content_length;	 /* -1 if it is not declared */
 	bool is_stream;		 /* a gRPC call, whose body hooks cannot see */
+	bool is_websocket;	 /* the handshake of one */
 	int64_t body_length;	 /* the announced length, or -1 for a body of unknown length */
 	const struct span *body; /* the whole body after WAIT_BODY, and NULL before */
 	struct span early_body;	 /* the whole unread body, if it arrived with the headers */

@@ -232,6 +232,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.body_length =
 			r->headers_in.chunked ? -1 : ngx_max(r->headers_in.content_length_n, 0),
 		.is_stream = ctx->is_grpc,
+		.is_websocket = header_asks_for_websocket(r, ctx->arena),
 		.mcp = ctx->mcp,
 	};
 }

@@ -10,6 +10,7 @@
 #include "cli/manifests/review/guards.h"
 #include "cli/manifests/review/release.h"
 #include "cli/manifests/review/unoffered.h"
+#include "cli/manifests/review/websockets.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -96,8 +97,10 @@ void review_gateway(
 	checks_report(&r, p, COND_DOCUMENT_WARNINGS);
 	if (build.is_compiled)
 		warnings_report(&r, &in, &build);
-	if (build.contract && root.kind == KIND_API)
+	if (build.contract && root.kind == KIND_API) {
 		guards_review(&r, &in, build.contract);
+		websockets_review(&r, build.contract);
+	}
 	release_review_gateway(&r, &in);
 	unoffered_review(&r, &in);
 }

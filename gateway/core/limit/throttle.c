@@ -92,6 +92,18 @@ static void refusal_name_limit(const struct levels *l, size_t refused, struct ve
 	ret->limit_key = value.n > 0 ? arena_dupn(l->a, value.at, value.n) : NULL;
 }
 
+/* Refuses a WebSocket to which a limit on cost applies, because its messages are not metered. */
+static bool websocket_admit(const struct levels *l, struct verdict *ret)
+{
+	for (size_t i = 0; ret->api->cost != COST_NOWHERE && i < l->n; i++)
+		if (l->uses[i].limit->counts_cost) {
+			fault_set(l->a, REFUSAL_UNMETERED_WEBSOCKET, ret);
+			ret->limit_name = l->uses[i].limit->name;
+			return false;
+		}
+	return true;
+}
+
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
 	const struct caller *who, struct verdict *ret)
 {
@@ -111,6 +123,8 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}
+	if (r->is_websocket && !websocket_admit(&l, ret))
+		return false;
 	if (l.has_former)
 		former_continue(&l, r->now_s);
 	refused = take(t, &l, r->now_s, true);
