@@ -55,13 +55,15 @@ struct ctx {
 	const char *ejected;	/* the URL of a backend that this request got ejected */
 	struct span backend_id; /* the response's X-Request-ID, if it differs from `id` */
 	bool is_terminated;	/* the gateway has ended the call without a response of its own */
+	bool is_broken_off;	/* the backend has failed after the head of its response */
 	bool is_quiet;		/* a request for health or metrics */
 	bool has_whole_body;	/* the end of the response has reached the body filter */
 	/* The state in which the last attempt at a backend ended. */
 	struct backend_failure failure;
 	bool backend_has_timed_out;
 	bool client_was_connected;
-	bool is_upload_lost; /* see body/delivery.h */
+	bool upload_was_refused; /* by the gateway, while the backend was waiting for it */
+	bool is_upload_lost;	 /* see body/delivery.h */
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;

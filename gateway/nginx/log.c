@@ -305,7 +305,8 @@ static uint64_t duration_ms(const ngx_http_request_t *r)
 	return ms > 0 ? (uint64_t)ms : 0;
 }
 
-static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, size_t size)
+static size_t format(
+	ngx_http_request_t *r, const struct ctx *ctx, ngx_uint_t status, char *to, size_t size)
 {
 	struct line l = { to, to + size };
 	struct span trace;
@@ -313,7 +314,7 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 
 	add_time(&l);
 	add_request(&l, r);
-	add_number(&l, ",\"status\":", status_of(r, ctx));
+	add_number(&l, ",\"status\":", status);
 	if (ctx && ctx->is_grpc && grpc_code(ctx) >= 0)
 		add_number(&l, ",\"grpc_status\":", (uint64_t)grpc_code(ctx));
 	add_number(&l, ",\"bytes\":", (uint64_t)ngx_max(r->connection->sent, 0));
@@ -350,6 +351,11 @@ static void cut_record(struct ctx *ctx)
 		ctx->reason = "client left during the response";
 		return;
 	}
+	if (ctx->upload_was_refused) {
+		ctx->reason = "request's body refused during the response";
+		return;
+	}
+	ctx->is_broken_off = true;
 	ctx->reason = ctx->backend_has_timed_out ? "backend timed out during the response"
 						 : "backend failed during the response";
 	ctx->verdict.detail = ctx->failure.detail;
@@ -368,11 +374,37 @@ static void stop_record(struct ctx *ctx)
 				     : "gateway stopped before the response";
 }
 
+/* Returns whether a gRPC call has failed only after its caller's deadline. The caller cancels the
+ * call at that time too, and it is chance whether that or the backend's error arrives first. */
+static bool call_has_missed_deadline(const struct ctx *ctx, ngx_uint_t status)
+{
+	return ctx->is_grpc && status >= NGX_HTTP_INTERNAL_SERVER_ERROR &&
+	       compat_upstream_has_sent_request(ctx->request) &&
+	       grpc_deadline_has_passed(ctx->request);
+}
+
+/* Returns the status that decides the refund, the usage record and the bill. It differs from the
+ * log's if the server has cut off a response. An event stream has no end of its own, so a timeout
+ * or a shutdown is its usual one. */
+static ngx_uint_t outcome_of(const ngx_http_request_t *r, const struct ctx *ctx, ngx_uint_t status)
+{
+	const bool is_stopped = ctx->is_terminated && response_is_cut(r, ctx);
+
+	if ((!ctx->is_broken_off && !is_stopped) || status >= NGX_HTTP_CLIENT_CLOSED_REQUEST)
+		return status;
+	if ((is_stopped || ctx->backend_has_timed_out) &&
+		span_starts_nocase(span_of_ngx(&r->headers_out.content_type), "text/event-stream"))
+		return status;
+	if (is_stopped)
+		return NGX_HTTP_SERVICE_UNAVAILABLE;
+	return ctx->backend_has_timed_out ? NGX_HTTP_GATEWAY_TIME_OUT : NGX_HTTP_BAD_GATEWAY;
+}
+
 ngx_int_t log_request(ngx_http_request_t *r)
 {
 	static char line[PIPE_BUF]; /* on the stack it would be cleared each time */
 	struct ctx *ctx = ctx_get(r);
-	ngx_uint_t status;
+	ngx_uint_t status, outcome;
 
 	drain_prepare(r);
 	if (ctx && ctx->is_quiet)
@@ -382,19 +414,25 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	if (ctx && response_is_cut(r, ctx) && !ctx->reason)
 		cut_record(ctx);
 	status = status_of(r, ctx);
+	if (ctx && call_has_missed_deadline(ctx, status)) {
+		status = NGX_HTTP_CLIENT_CLOSED_REQUEST;
+		ctx->reason = "the caller's deadline has passed";
+		ctx->fault = 0; /* or the bill would count the call as refused */
+	}
+	outcome = ctx ? outcome_of(r, ctx, status) : status;
 	if (ctx && ctx->verdict.api && ctx->verdict.api->cost != COST_NOWHERE)
 		meter_end(r, ctx);
 	if (ctx) {
-		counters_refund(r, ctx, status);
+		counters_refund(r, ctx, outcome);
 		counters_charge(r, apim_of(r), ctx);
 	}
 	metrics_request(apim_of(r), ctx, status, duration_ms(r));
 	if (ctx) {
-		usage_tell(r, apim_of(r), ctx, status, duration_ms(r));
+		usage_tell(r, apim_of(r), ctx, outcome, duration_ms(r));
 		trace_end(r, apim_of(r), ctx, status);
 	}
 	cache_changed(apim_of(r), ctx, status);
-	write_line(line, format(r, ctx, line, sizeof(line)));
+	write_line(line, format(r, ctx, status, line, sizeof(line)));
 	return NGX_OK;
 }
 

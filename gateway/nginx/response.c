@@ -142,9 +142,12 @@ static bool limit_headers_set(ngx_http_request_t *r, struct ctx *ctx, const stru
 }
 
 /* Gives a 5xx back before the caller sees it, so that the headers and the next call find the quota
- * restored. A hook can still change a backend's status, so log_request then decides. */
+ * restored. log_request decides if a hook can still change a backend's status, and if a gRPC
+ * call may have reached its deadline. */
 static ngx_int_t failure_refund(ngx_http_request_t *r, struct ctx *ctx)
 {
+	if (ctx->is_grpc && r->upstream)
+		return NGX_OK;
 	if (r->err_status != 0)
 		counters_refund(r, ctx, r->err_status);
 	else if (!feature_is_on(apim_of(r), FEATURE_HOOKS))

@@ -45,4 +45,5 @@ void delivery_record_loss(struct ctx *ctx)
 {
 	ctx->reason = refusals[REFUSAL_BODY_NOT_READ].reason;
 	ctx->verdict.detail = remedy;
+	ctx->is_broken_off = true;
 }

@@ -144,6 +144,7 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 	if (!result_of(ctx)->is_sent && (rc == NGX_ERROR || rc >= NGX_HTTP_INTERNAL_SERVER_ERROR) &&
 		!r->connection->error) {
 		ctx->reason = refusals[REFUSAL_BACKEND_FAILED].reason;
+		ctx->is_broken_off = true;
 		failure_record(ctx);
 		ctx->verdict.detail = ctx->failure.detail;
 		(void)result_send(r, ctx, MCP_BODY_BROKEN);

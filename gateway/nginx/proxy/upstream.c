@@ -390,11 +390,15 @@ static void connection_release(struct peer *p, ngx_peer_connection_t *pc, ngx_ui
 		pc->connection = NULL;
 }
 
+static bool connection_has_ended(const ngx_connection_t *c)
+{
+	return c->read->timedout || c->write->timedout || c->read->eof || c->read->error;
+}
+
 /* nginx does not report an attempt as failed once its response has begun. */
 static bool response_may_be_cut(const struct ctx *ctx, const ngx_connection_t *c)
 {
-	return c && (c->read->timedout || c->write->timedout || c->read->eof || c->read->error ||
-			    ctx->failure.message.n > 0);
+	return c && (connection_has_ended(c) || ctx->failure.message.n > 0);
 }
 
 /* Runs when nginx ends an attempt. It records the outcome, adjusts the remaining tries, and keeps a
@@ -412,6 +416,8 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	p->ctx->backend_has_timed_out = has_timed_out;
 	p->ctx->client_was_connected = !client->error && !client->timedout;
+	p->ctx->upload_was_refused =
+		is_inconclusive && !p->ctx->is_grpc && !connection_has_ended(c);
 	if (p->has_bad_status && (state & NGX_PEER_FAILED))
 		failure_record_status(p->ctx);
 	else if (!p->ctx->failure.detail && (has_failed || response_may_be_cut(p->ctx, c)))

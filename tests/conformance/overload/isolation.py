@@ -84,7 +84,7 @@ def a_deadline_that_the_client_chose_opens_no_circuit(world, _):
     gateway = endpoints.start(world, {"url": endpoints.url(Backend()), "breaker": BREAKER})
     for _ in range(4):
         grpc_peers.call(gateway, "/pool/x", "-H", "grpc-timeout: 1n")
-    assert reasons(gateway, "/pool/x", 4) == ["backend failed"] * 4
+    assert reasons(gateway, "/pool/x", 4) == ["the caller's deadline has passed"] * 4
     return gateway
 
 

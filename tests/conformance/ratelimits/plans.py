@@ -5,23 +5,28 @@ import concurrent.futures
 import itertools
 import json
 import signal
+import socket
+import subprocess
 
 import pytest
 
+from support import grpc_peers, mcp_tools
 from support.bus import Bus
 from support.calls import bearer, call, head_of
 from support.consumers import consumer, consumers
 from support.pod import Pod, jwt
 from support.route_lists import STUB
-from support.scripted import PROTOCOLS, ScriptedBackend, script
+from support.scripted import EVENTS, PROTOCOLS, ScriptedBackend, script
 from support.shared import SharedPod
 from support.store import Store, replica_of
+from support.streams import StreamBackend, expect
 from support.traffic import daily, url
 from support.usage import collect, lines, number, usage_enable
-from support.world import CLAIMS, free_port, running, wait
+from support.world import CLAIMS, PATIENCE, free_port, running, wait
 
 MARKERS = [f"marker-{i}" for i in range(4)]
 CUSTOMERS = consumers(*(consumer(name, name, plan="free") for name in ["acme", "bolt", "cato", "dune", *MARKERS]))
+LEFT = {"path": "/left/*", "respond": {"status": 200}}  # shows what is left of a quota
 LONG_BURST = {"timeUnit": "min", "unitTime": 59}  # its window begins with the first call, and outlasts a test
 
 
@@ -232,4 +237,118 @@ def only_the_final_status_of_a_call_decides_its_refund(world, _):
     gateway = dedicated(world, stage(world, "v", daily(2), retries=1, retryOn=[503])).gateway.start()
     world.backend.told[:] = [503]
     assert statuses(gateway, "/v/x", "acme", 3) == [200, 200, 429]
+    return gateway
+
+
+def bus_start(world, name):
+    return Bus(world.folder / name).start()
+
+
+def call_begin(gateway, path, *options):
+    """Starts a call whose response may be cut off anywhere, and returns curl's process."""
+    command = ["curl", "-sk", "-Hapi_key: acme", *options, f"https://127.0.0.1:{gateway.https}/v{path}"]
+    return subprocess.Popen(command, stdout=subprocess.DEVNULL)
+
+
+def outcomes_expect(gateway, observer, n_calls, expected):
+    """Checks the statuses in the usage records, and that the quota of 100 has lost only the calls below 500."""
+    usage = lines(collect(observer, lambda events: number(events) == n_calls))
+    assert {line["path"]: line["status"] for line in usage} == expected
+    assert not any("fault" in line for line in usage if line["status"] < 500)
+    n_served = sum(line["count"] for line in usage if line["status"] < 500)
+    assert remaining(gateway, "/v/left")[1] == 100 - n_served - 1
+
+
+@pytest.mark.story
+def a_response_that_the_backend_breaks_off_is_given_back_and_billed_as_a_failure(world, _):
+    calls = {
+        "/whole": (script("{}"), 200),
+        "/broken": (script("{", end="broken"), 502),
+        "/stalled": (script("{", end="stalled"), 504),
+        "/broken-events": (script("data: 1\n\n", headers=EVENTS, end="broken"), 502),
+        "/quiet-events": (script("data: 1\n\n", headers=EVENTS, end="stalled"), 200),
+    }
+    with running(backend := ScriptedBackend(), streams := StreamBackend(), bus := bus_start(world, "cut")):
+        observer = bus.observe("evt.usage.>")
+        upload = {"path": "/stream", "methods": ["POST"], "backends": [{"url": url(streams.port)}]}
+        upload |= {"maxBodySize": "1Ki", "bufferRequests": False, "timeoutSeconds": 60}
+        routes = [LEFT, upload, *({"path": path, "methods": ["POST"]} for path in calls)]
+        conf = stage(world, "v", daily(100), backends=[{"url": backend.url}], routes=routes, timeoutSeconds=3)
+        gateway = usage_enable(world, dedicated(world, conf).gateway, bus).start()
+        clients = [
+            call_begin(gateway, path, protocol, "-d", body)
+            for path, (body, _) in calls.items()
+            for _, protocol in PROTOCOLS
+        ]
+        # A caller cannot make its call fail by exceeding the limit after the response has begun.
+        with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as s:
+            s.sendall(b"POST /v/stream HTTP/1.1\r\nHost: a\r\napi_key: acme\r\nTransfer-Encoding: chunked\r\n\r\n")
+            expect(s, b"data: open")
+            s.sendall(b"800\r\n" + 0x800 * b"x")
+            while s.recv(4096):
+                pass
+        for client in clients:
+            client.wait(PATIENCE)
+        expected = {path: status for path, (_, status) in calls.items()} | {"/stream": 200}
+        outcomes_expect(gateway, observer, len(clients) + 1, expected)
+    assert {line["status"] for line in gateway.log()} == {200}
+    return gateway
+
+
+@pytest.mark.story
+def a_tool_call_whose_response_is_broken_off_is_given_back(world, _):
+    body = {"content": {"application/json": {"schema": {"type": "object"}}}}
+    operation = {"operationId": "play", "x-apim-tool": {"enabled": True}, "requestBody": body}
+    document = STUB | {"x-apim-stub": False, "paths": {"/play": {"post": operation}}}
+    with running(ScriptedBackend()) as backend:
+        conf = stage(world, "v", daily(100), backends=[{"url": backend.url}], routes=[LEFT], mcp={"enabled": True})
+        pod = Pod(world, document, conf, GATEWAY_WORKERS="1")
+        (pod.gateway.credentials / "customers.json").write_text(CUSTOMERS)
+        gateway = pod.gateway.start()
+        for key, end, left in ("acme", "whole", 98), ("bolt", "broken", 99):
+            arguments = {"body": json.loads(script("{}", end=end))}
+            result = mcp_tools.use(gateway, "play", arguments, {"api_key": key}, "/v/mcp")
+            gateway.wait_until_idle()
+            assert (result.get("isError", False), remaining(gateway, "/v/left", key)[1]) == (end == "broken", left)
+    return gateway
+
+
+@pytest.mark.story
+def a_grpc_call_that_ends_at_its_callers_deadline_is_not_given_back(world, _):
+    late, cut = (grpc_peers.grpc_backend({}, trailers) for trailers in ({"grpc-status": "4"}, {}))
+    with running(late, cut, closing := ScriptedBackend(), bus := bus_start(world, "grpc")):
+        observer = bus.observe("evt.usage.>")
+        backends = {"late": url(late.port), "cut": url(cut.port), "closed": closing.url, "down": url(free_port())}
+        routes = [
+            {"path": f"/{name}/{timeout}", "methods": ["POST"], "backends": [{"url": to}]}
+            for name, to in backends.items()
+            for timeout in ("1n", "1H")
+        ]
+        conf = stage(world, "v", daily(100), routes=[LEFT, *routes])
+        gateway = usage_enable(world, dedicated(world, conf).gateway, bus).start()
+        for route in routes:
+            headers = "-Hcontent-type: application/grpc", f"-Hgrpc-timeout: {route['path'][-2:]}"
+            call_begin(gateway, route["path"], "--http2", "-dx", *headers).wait(PATIENCE)
+        expected = {f"/{name}/1n": 499 for name in backends} | {"/down/1n": 500}
+        expected |= {"/late/1H": 504, "/cut/1H": 500, "/closed/1H": 500, "/down/1H": 500}
+        outcomes_expect(gateway, observer, len(routes), expected)
+    assert {path: gateway.logged("/v" + path)[0]["status"] for path in expected} == expected
+    return gateway
+
+
+@pytest.mark.story
+def a_websocket_is_refused_while_a_limit_on_cost_applies_to_it(world, _):
+    handshake = {"api_key": "acme", "Connection": "Upgrade", "Upgrade": "websocket"}
+    budget = daily(100, cost={"limit": 1000}, countTogether=True)
+    with running(StreamBackend()) as backend:
+        fields = {"backends": [{"url": url(backend.port)}]}
+        members = {
+            "metered": stage(world, "metered", budget, cost={"format": "llm"}, **fields),
+            "unlimited": stage(world, "unlimited", daily(100), cost={"format": "llm"}, **fields),
+            "plain": stage(world, "plain", budget, **fields),
+        }
+        gateway = shared(world, members).gateway.start()
+        assert [call(gateway, f"/{name}/ws", handshake).status for name in members] == [403, 101, 101]
+        assert remaining(gateway, "/metered") == (200, 98)
+    assert gateway.logged("/metered/ws")[0]["limit"] == "free"
     return gateway
