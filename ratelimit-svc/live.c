@@ -186,13 +186,14 @@ void live_policies(struct arena *a, const struct vec *all, struct policies *ret)
 	}
 }
 
-char *live_short_names(struct arena *a, const struct vec *all)
+char *live_short_names(struct arena *a, const struct vec *all, bool only_plans)
 {
 	struct json *names = json_object(a);
 
 	vec_foreach (const struct live *, l, all)
-		if (l->alias && !l->lost_to)
+		if (l->alias && !l->lost_to &&
+			(!only_plans || l->object.list == POLICY_SUBSCRIPTION))
 			json_append(
 				a, names, name_key(a, l), json_string(a, l->object.policy.name));
-	return json_canonical(a, names);
+	return only_plans && json_len(names) == 0 ? NULL : json_canonical(a, names);
 }

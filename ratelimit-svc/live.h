@@ -43,7 +43,8 @@ const struct live *live_keeper(const struct vec *all);
  * "unauthenticated" take the place of Default and Unauthenticated. */
 void live_policies(struct arena *a, const struct vec *all, struct policies *ret);
 
-/* The annotation. */
-char *live_short_names(struct arena *a, const struct vec *all);
+/* Returns the annotation that names the holder of each alias, or only of the plans' aliases.
+ * The latter is NULL if no plan has one. */
+char *live_short_names(struct arena *a, const struct vec *all, bool only_plans);
 
 #endif

@@ -72,6 +72,13 @@ static bool keeper_has_rivals(const struct vec *all)
 	return false;
 }
 
+static void holders_annotate(struct arena *a, struct json *body, const char *holders)
+{
+	if (holders)
+		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
+			ANNOTATION_SHORT_NAMES, holders);
+}
+
 static void apply(
 	struct plan *p, const char *map, const struct vec *all, const char *key, const char *text)
 {
@@ -85,9 +92,9 @@ static void apply(
 		json_set_str(p->arena, json_sub(p->arena, body, "data"), "list",
 			policy_list_key(live_keeper(all)->object.list));
 	if (str_eq(map, POLICIES_CONFIG_MAP))
-		json_set_str(p->arena,
-			json_sub(p->arena, json_sub(p->arena, body, "metadata"), "annotations"),
-			ANNOTATION_SHORT_NAMES, live_short_names(p->arena, all));
+		holders_annotate(p->arena, body, live_short_names(p->arena, all, false));
+	if (str_eq(map, CALLER_POLICIES_CONFIG_MAP))
+		holders_annotate(p->arena, body, live_short_names(p->arena, all, true));
 	plan_apply(
 		p, body, is_keeper(p->world, all) ? PLAN_UNOWNED : PLAN_UNOWNED | PLAN_UNRECORDED);
 }

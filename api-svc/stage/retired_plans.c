@@ -9,14 +9,30 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
 
 enum {
 	MAX_RETIRED_PLANS =
 		32, /* the plans that are known to be in use are kept even beyond this */
 };
 
-/* Returns the deployed plans (const struct policy *) that in->policies lacks. Those that were
+/* Returns whether a deployed plan's name has become the alias of another plan, as "pro" does when
+ * it is deleted beside "pro-plus". If it was that alias all along, both have the same deployed
+ * limits. */
+static bool name_is_taken_over(struct arena *a, const struct json *holders,
+	const struct policies *deployed, const struct policy *plan)
+{
+	const char *holder = json_get_str(holders,
+		arena_printf(a, "%s/%s", policy_list_key(POLICY_SUBSCRIPTION), plan->name));
+
+	return holder &&
+	       !json_equal(policy_limit_json(a, plan),
+		       policy_limit_json(a, policies_get(deployed, POLICY_SUBSCRIPTION, holder)));
+}
+
+/* Returns the deployed plans (const struct policy *) that have been deleted. Those that were
  * deleted last come first, because the stage lists retired plans after the others. */
 static struct vec deleted_plans(const struct inputs *in)
 {
@@ -32,9 +48,13 @@ static struct vec deleted_plans(const struct inputs *in)
 		!policies_read(
 			in->arena, policies_json(in->arena, stage.policies), &deployed, &ignored))
 		return deleted;
+	const struct json *holders = policies_alias_holders(
+		scratch, world_get(in->world, KIND_CONFIG_MAP, in->ns, CALLER_POLICIES_CONFIG_MAP));
+
 	policies_complete(scratch, in->policies, &present);
 	vec_foreach (struct policy *, plan, &deployed.lists[POLICY_SUBSCRIPTION])
-		if (!policies_get(&present, POLICY_SUBSCRIPTION, plan->name))
+		if (!policies_get(&present, POLICY_SUBSCRIPTION, plan->name) ||
+			name_is_taken_over(scratch, holders, &deployed, plan))
 			vec_add(in->arena, &deleted, plan);
 	return deleted;
 }

@@ -22,7 +22,7 @@ struct json;
 #define CALLER_POLICIES_CONFIG_MAP "policy-configmap-callers"
 #define POLICIES_KEY "policies.yaml"
 /* On POLICIES_CONFIG_MAP: the object behind each alias, as {"resourcePolicies/five": "five-req"}.
- */
+ * CALLER_POLICIES_CONFIG_MAP has it for the plans. */
 #define ANNOTATION_SHORT_NAMES "apim.wso2.com/short-names"
 
 /* That annotation, parsed; NULL if the ConfigMap has none. */
