@@ -52,6 +52,7 @@
 #include "api-svc/shared/pods.h"
 #include "api-svc/shared/state.h"
 #include "api-svc/shared/used_securities.h"
+#include "api-svc/stage/consumer_plans.h"
 #include "api-svc/stage/retired_plans.h"
 #include "api-svc/stage/tiers.h"
 #include "api-svc/status/backend_pods.h"
@@ -120,6 +121,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .read = served_securities_read, .need = deny_lists_need, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = retired_plans_read },
+	{ OF_API, .check = consumer_plans_check },
 	{ OF_API, .read = plans_read, .need = plans_need },
 	{ OF_API, .need = shared_plans_need, .check = shared_plans_check },
 	{ OF_API, .read = scopes_read },

@@ -24,6 +24,7 @@
 #include "api-svc/rollout/runtime_update.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/shared_gateway.h"
+#include "api-svc/stage/consumer_plans.h"
 #include "api-svc/stage/release.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/stage/tiers.h"
@@ -147,8 +148,12 @@ static void list_in_portal(struct plan *p, const struct inputs *in, const struct
 
 static void compile(struct inputs *in, struct build *ret)
 {
-	if (inputs_are_valid(in))
-		build_compile(in, revision_is_accepted(in), ret);
+	if (!inputs_are_valid(in))
+		return;
+	const bool is_accepted = revision_is_accepted(in);
+
+	if (is_accepted || consumer_plans_check_edit(in))
+		build_compile(in, is_accepted, ret);
 	if (in->api.shared_gateway && ret->contract)
 		member_validate_build(in, ret);
 }

@@ -8,6 +8,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
+#include "api-svc/stage/consumer_plans.h"
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
@@ -76,11 +77,7 @@ static void plan_report(struct inputs *in, const char *name, bool is_kept)
 
 static void plan_check_cost(struct inputs *in, const char *name)
 {
-	const struct policy *p = policies_get(in->policies, POLICY_SUBSCRIPTION, name);
-
-	/* The other APIs that share a plan may be the ones that have a cost. */
-	if (p && p->cost > 0 && p->counting != POLICY_COUNTS_TOGETHER &&
-		in->scan.n_with_cost < in->scan.n_documents)
+	if (plan_budget_is_skipped(in, name))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_POLICY,
 			"spec.portal.plans: plan \"%.253s\" limits cost, which this API does not measure; set spec.cost to {format: llm} or {header: NAME}, or remove the plan",
 			name);

@@ -12,6 +12,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/variables.h"
+#include "api-svc/stage/consumer_plans.h"
 #include "api-svc/validate/member.h"
 #include "cli/manifests/configmaps.h"
 #include "cli/manifests/consumer_keys.h"
@@ -377,8 +378,8 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 		.is_complete = set->is_complete };
 	const bool has_image = !str_empty(json_str(json_path(m->object, "spec", "image", NULL)));
 	const struct cluster *c = api_resolve(set->a, set, m, &k.in, ret);
-	const bool is_valid =
-		k.in.scanned && documents_check(&k, c, has_image) == 0 && inputs_are_valid(&k.in);
+	const bool is_valid = k.in.scanned && documents_check(&k, c, has_image) == 0 &&
+			      inputs_are_valid(&k.in) && consumer_plans_check_edit(&k.in);
 	struct build build = { 0 };
 
 	/* Compile the API to find further errors. The warnings of this step are dropped, because

@@ -41,6 +41,11 @@ static const struct condition_rule api[] = {
 	/* No SHOW_WARNING, because the cause lies outside of the API, and must not fail its rollout. */
 	{ COND_SHARED_PLANS_AT_RISK, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "plans" },
+	/* These two are advisory, because they concern only some consumers. */
+	{ COND_POLICIES_RESOLVED, REASON_PLAN_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
+	  .flags = SHOW_PROBLEM | SHOW_WARNING, .title = "policies" },
+	{ COND_POLICIES_RESOLVED, REASON_COST_NOT_MEASURED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
+	  .flags = SHOW_PROBLEM | SHOW_WARNING, .title = "policies" },
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True",
 	  .title = "insecure" },
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,

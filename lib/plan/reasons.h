@@ -122,6 +122,8 @@
 /* others */
 #define REASON_POLICY_NOT_FOUND "PolicyNotFound"
 #define REASON_INVALID_POLICY "InvalidPolicy"
+#define REASON_PLAN_NOT_FOUND "PlanNotFound"
+#define REASON_COST_NOT_MEASURED "CostNotMeasured"
 #define REASON_SERVICE_CONFLICT "ServiceConflict"
 #define REASON_CERT_EXPIRED "CertificateExpired"
 #define REASON_CERT_NOT_YET_VALID "CertificateNotYetValid"

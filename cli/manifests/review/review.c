@@ -21,7 +21,8 @@
 
 static bool check_refuses_object(const struct check *c)
 {
-	return str_eq(c->type, COND_ACCEPTED) || str_eq(c->type, COND_RESOLVED_REFS);
+	return str_eq(c->type, COND_ACCEPTED) || str_eq(c->type, COND_RESOLVED_REFS) ||
+	       str_eq(c->reason, REASON_COST_NOT_MEASURED); /* at its next edit */
 }
 
 /* The other conditions describe builds, pods and addresses, which a reconcile in memory cannot

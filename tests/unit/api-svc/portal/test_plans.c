@@ -220,6 +220,120 @@ static void the_latest_deleted_plans_and_those_of_consumers_are_kept(void **stat
 	assert_string_equal(served_stage(s), before);
 }
 
+static struct served *api_with_consumer(struct arena *a, const char *plan)
+{
+	struct served *s = served_new(a);
+
+	consumer_publish(s, plan);
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(s, "{'security':['partners']}");
+	return s;
+}
+
+/* Publishes "pro-plus", and "pro" as a plan of its own unless `pro` is 0. */
+static void rivals_publish(struct served *s, int pro, int plus)
+{
+	struct policy plan = {
+		.name = "pro-plus", .count = plus, .unit_time = 1, .time_unit = "day"
+	};
+	struct policies all;
+
+	policies_defaults(s->arena, &all);
+	policies_put(s->arena, &all, POLICY_SUBSCRIPTION, &plan);
+	plan.name = "pro";
+	plan.count = pro ? pro : plus;
+	policies_put(s->arena, &all, POLICY_SUBSCRIPTION, &plan);
+	policies_publish(s, &all);
+	memory_put(&s->memory,
+		json_text(s->arena,
+			json_format(s->arena,
+				"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':%s,'annotations':{'" ANNOTATION_SHORT_NAMES
+				"':%s}}}",
+				CALLER_POLICIES_CONFIG_MAP,
+				pro ? "{}" : "{\"subscriptionPolicies/pro\":\"pro-plus\"}")));
+	served_settle(s);
+}
+
+static void a_deleted_plan_wins_over_an_alias_that_has_taken_its_name(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_consumer(a, "pro");
+
+	rivals_publish(s, 0, 7001);
+	rivals_publish(s, 0, 7002);
+	served_says(s, "Ready", "True");
+	assert_null(strstr(served_stage(s), "7001"));
+
+	rivals_publish(s, 4711, 7002);
+	for (int plus = 7002; plus <= 7003; plus++) {
+		rivals_publish(s, 0, plus);
+		served_says(
+			s, "ResolvedRefs", "have the plan \"pro\", which has no policy any more");
+		assert_non_null(strstr(served_stage(s), "4711"));
+		assert_non_null(strstr(served_stage(s), arena_printf(a, "%d", plus)));
+	}
+	rivals_publish(s, 4712, 7003);
+	served_says(s, "Ready", "True");
+	assert_null(strstr(served_stage(s), "4711"));
+}
+
+static void an_unknown_plan_of_a_consumer_is_the_problem_of_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_consumer(a, "starter");
+
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_assert_has(s, served_status(s, "problem"), "does not exist, so they get status 503");
+	limit_publish(s, 5);
+	served_settle(s);
+	served_assert_lacks(
+		s, json_get(served_get(s, KIND_API, "store"), "status"), "PlanNotFound");
+}
+
+static void budget_publish(struct served *s, int count, enum policy_counting counting)
+{
+	struct policies all;
+
+	policies_defaults(s->arena, &all);
+	policies_put(s->arena, &all, POLICY_SUBSCRIPTION,
+		&(struct policy){ .name = "tokens",
+			.count = count,
+			.cost = 1000,
+			.counting = counting,
+			.unit_time = 1,
+			.time_unit = "day" });
+	policies_publish(s, &all);
+	served_settle(s);
+}
+
+static void a_skipped_budget_of_a_consumer_refuses_only_edits(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_consumer(a, "tokens");
+
+	budget_publish(s, 4711, POLICY_COUNTING_UNSET);
+	served_says(s, "ResolvedRefs", "False InvalidPolicy: consumers of Security \"partners\"");
+	assert_null(served_get(s, KIND_DEPLOYMENT, "store"));
+	budget_publish(s, 4711, POLICY_COUNTS_TOGETHER);
+	served_says(s, "Ready", "True");
+
+	budget_publish(s, 4712, POLICY_COUNTING_UNSET);
+	served_says(s, "Ready", "True");
+	served_says(s, "PoliciesResolved", "False CostNotMeasured");
+	served_assert_has(s, served_status(s, "problem"), "limits cost");
+	assert_non_null(strstr(served_stage(s), "4712"));
+
+	served_spec(s, "{'timeoutSeconds':4713}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "False InvalidPolicy");
+	assert_null(strstr(served_stage(s), "4713"));
+	served_spec(s, "{'cost':{'format':'llm'}}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_assert_lacks(s, json_get(served_get(s, KIND_API, "store"), "status"), "limits cost");
+}
+
 static void an_invalid_document_keeps_the_listed_limits(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -299,6 +413,9 @@ int main(void)
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),
 		cmocka_unit_test(the_gateway_keeps_the_limit_of_a_deleted_plan),
 		cmocka_unit_test(the_latest_deleted_plans_and_those_of_consumers_are_kept),
+		cmocka_unit_test(a_deleted_plan_wins_over_an_alias_that_has_taken_its_name),
+		cmocka_unit_test(an_unknown_plan_of_a_consumer_is_the_problem_of_the_api),
+		cmocka_unit_test(a_skipped_budget_of_a_consumer_refuses_only_edits),
 		cmocka_unit_test(an_invalid_document_keeps_the_listed_limits),
 		cmocka_unit_test(plans_need_a_security_that_accepts_the_portal),
 		cmocka_unit_test(invalid_plans_are_refused),
