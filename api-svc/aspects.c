@@ -104,6 +104,7 @@ struct aspect {
 static const struct aspect aspects[] = {
 	{ OF_ALL, .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
 	{ OF_ALL, .read = gateways_read, .need = gateways_need, .finish = member_report_unfit },
+	{ OF_DEDICATED, .read = move_validate },
 	{ OF_ALL, .read = namesake_read, .need = namesake_need },
 	{ OF_PODS, .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ OF_API, .read = history_read, .need = history_need, .finish = history_record },

@@ -19,12 +19,18 @@ void serving_pods_need(const struct inputs *in, struct needs *n)
 		need_child(n, KIND_SHARED_GATEWAY, in->ns, former);
 }
 
+bool spec_declines_balancer(const struct api *spec)
+{
+	return str_eq(spec->service_type, "ClusterIP");
+}
+
 /* In the default mode, a gateway without a load balancer is reached through a proxy if it has an
  * Ingress. Shared pods assume that, so that no member can change what the others trust. */
 static int64_t proxies_configured(
 	const struct conf *c, enum operator_mode mode, const struct api *spec, bool is_shared)
 {
-	if (c->trusted_proxies < 0 && spec->service_type && (is_shared || spec->ingress_hostname))
+	if (c->trusted_proxies < 0 && spec_declines_balancer(spec) &&
+		(is_shared || spec->ingress_hostname))
 		return 1;
 	return routes_trusted_proxies(c, mode);
 }
@@ -57,7 +63,7 @@ struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway
 		in->conf.trusted_proxies < 0 && !api_sets_variable(&spec, PROXIES_VARIABLE);
 
 	return (struct serving_pods){
-		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec.service_type,
+		.has_load_balancer = mode == OPERATOR_DEFAULT && !spec_declines_balancer(&spec),
 		.has_http_port =
 			gateway ? routes_mode_allows_http(in, mode) : routes_allow_http(in),
 		.has_users_certificate = backend_tls_is_replaced(&in->conf, mode, &spec),

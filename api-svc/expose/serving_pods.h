@@ -5,6 +5,7 @@
 
 #include <stdint.h>
 
+struct api;
 struct inputs;
 struct needs;
 
@@ -23,6 +24,9 @@ struct serving_pods {
 #define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
 
 void serving_pods_need(const struct inputs *in, struct needs *n);
+
+/* Returns whether spec.service.type removes the load balancer of the default mode. */
+bool spec_declines_balancer(const struct api *spec);
 
 /* Describes the pods of a SharedGateway, or the API's own pods if `gateway` is NULL. A missing
  * SharedGateway has the default fields. */

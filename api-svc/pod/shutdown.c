@@ -57,7 +57,8 @@ static int variable_seconds(const struct inputs *in, const char *name)
  * have failed. */
 static int64_t balancer_delay_s(const struct inputs *in)
 {
-	const bool is_local = in->conf.mode == OPERATOR_DEFAULT && !in->api.service_type &&
+	const bool is_local = in->conf.mode == OPERATOR_DEFAULT &&
+			      !str_eq(in->api.service_type, "ClusterIP") &&
 			      in->conf.keep_client_address;
 
 	return in->conf.balancer_delay_s < 0 && is_local ? LOCAL_DELAY_S

@@ -74,6 +74,38 @@ void move_need(const struct inputs *in, struct needs *n)
 		need_child(n, pod_child(in, i).kind, in->ns, pod_child(in, i).name);
 }
 
+/* Returns why a load balancer with the default settings may admit callers that the SharedGateway
+ * does not, or NULL. Any class or annotation may be the one that makes a load balancer internal. */
+static const char *gateway_restriction(const struct inputs *in, const char *gateway)
+{
+	const struct object *object = world_find(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
+	const struct api spec = gateways_spec(in, gateway);
+
+	if (object && !object->json)
+		return "no longer exists, and may have been internal";
+	if (spec_declines_balancer(&spec))
+		return "has no load balancer";
+	if (spec.balancer_ranges.n > 0)
+		return "has service.loadBalancerSourceRanges";
+	if (spec.balancer_class)
+		return "has service.loadBalancerClass";
+	return json_len(spec.service_annotations) > 0 ? "has service.annotations" : NULL;
+}
+
+void move_validate(struct inputs *in)
+{
+	const char *former = in->gateways.routed;
+
+	if (!former || in->api.service_type || in->conf.mode != OPERATOR_DEFAULT)
+		return;
+	const char *restriction = gateway_restriction(in, former);
+
+	if (restriction)
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.type",
+			"is not set, so the API would get a load balancer that may be public, but it leaves SharedGateway \"%s\", which %s; set it to ClusterIP, or to LoadBalancer beside any restrictions that the API needs",
+			former, restriction);
+}
+
 /* Returns the offer or the Deployment by which a gateway has the API, or NULL. */
 static const struct json *gateway_object(const struct inputs *in, const char *gateway)
 {

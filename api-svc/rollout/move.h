@@ -13,6 +13,10 @@ struct plan;
 
 void move_need(const struct inputs *in, struct needs *n);
 
+/* Refuses a move from a restricted SharedGateway to the API's own pods, until the API states
+ * whether it wants a load balancer. */
+void move_validate(struct inputs *in);
+
 /* Applies the Service, and returns whether it selects the wanted gateway. is_served means that this
  * gateway serves the API's present revision. */
 bool move_apply_service(struct plan *p, const struct inputs *in, bool is_served);

@@ -29,11 +29,14 @@ static void range_validate(struct findings *f, const char *range)
 static void type_and_port_validate(struct inputs *in)
 {
 	const struct api *api = &in->api;
+	const bool wants_balancer = str_eq(api->service_type, "LoadBalancer");
 
-	if (api->service_type && !str_eq(api->service_type, "ClusterIP"))
+	if (api->service_type && !wants_balancer && !spec_declines_balancer(api))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.type",
-			"is \"%.32s\", expected ClusterIP; without this field, operatorMode decides whether the gateway has a load balancer",
-			api->service_type);
+			"is \"%.32s\", expected ClusterIP or LoadBalancer", api->service_type);
+	if (wants_balancer && in->conf.mode != OPERATOR_DEFAULT)
+		finding_add(&in->findings, FINDING_UNUSED, "spec.service.type",
+			"has no effect, because a gateway gets a load balancer only in the default operatorMode and without spec.httpRoute; remove it");
 	if (service_port_is_taken(&in->conf, api->service_port))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.service.port",
 			"is %lld, which is the gateway's port for plain HTTP or metrics; choose another, such as 443",

@@ -158,8 +158,10 @@ spec:
                   properties:
                     type:
                       type: string
-                      enum: [ClusterIP]
-                      description: Gives the gateway no load balancer, even in the default operatorMode. If it has an Ingress or is shared, its pods are replaced to trust one proxy.
+                      enum: [ClusterIP, LoadBalancer]
+                      description: >-
+                        ClusterIP gives the gateway no load balancer, even in the default operatorMode. If it has an Ingress or is
+                        shared, its pods are then replaced to trust one proxy. LoadBalancer confirms the load balancer of that mode.
                     port: {type: integer, minimum: 1, maximum: 65535, description: "The Service's HTTPS port, such as 443. Defaults to httpsPort, on which the pods listen in any case."}
                     annotations:
                       type: object

@@ -188,6 +188,10 @@ static void put_api(struct user *u, struct entry *e)
 		e->gateway ? 1 : e->replicas);
 
 	json_set_str(u->arena, json_sub(u->arena, api, "spec"), "sharedGateway", e->gateway);
+	/* Without a type, an API cannot leave a deleted SharedGateway. */
+	if (script_shares_gateways(u) && !e->gateway)
+		json_set(u->arena, json_sub(u->arena, api, "spec"), "service",
+			json_format(u->arena, "{'type':'LoadBalancer'}"));
 	if (e->image)
 		json_set_str(u->arena, json_sub(u->arena, api, "spec"), "image", "gateway:given");
 	else if (e->timeout_s > 0)

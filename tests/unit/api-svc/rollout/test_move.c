@@ -242,6 +242,106 @@ static void a_deleted_gateway_has_no_clients_to_wait_for(void **state UNUSED)
 	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
 }
 
+/* Returns a member of a gateway with this spec.service, in the default mode. */
+static struct served *member_behind(struct arena *a, const char *service)
+{
+	struct served *s = sharing_new(a);
+
+	served_configure(s, "controller-config", "{'operatorMode':'default'}");
+	served_put(s, "SharedGateway", "team", arena_printf(a, "'spec':{'service':%s}", service));
+	served_spec(s, "{'sharedGateway':'team'}");
+	sharing_protect(s);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	return s;
+}
+
+static void service_has_type(struct served *s, const char *type)
+{
+	assert_string_equal(
+		json_str(json_path(served_get(s, KIND_SERVICE, "store"), "spec", "type", NULL)),
+		type);
+}
+
+static void a_member_leaves_a_restricted_gateway_only_with_a_service_type(void **state UNUSED)
+{
+	static const char *const cases[][3] = {
+		{ "{'type':'ClusterIP'}", "has no load balancer", "ClusterIP" },
+		{ "{'loadBalancerSourceRanges':['10.0.0.0/8']}", "SourceRanges", "LoadBalancer" },
+		{ "{'loadBalancerClass':'internal'}", "loadBalancerClass", "ClusterIP" },
+		{ "{'type':'LoadBalancer','annotations':{'scheme':'internal'}}", "annotations",
+			"LoadBalancer" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = member_behind(a, cases[i][0]);
+
+		move_to(s, "");
+		served_says(s, "Accepted", "False InvalidField: spec.service.type");
+		served_says(s, "Accepted", cases[i][1]);
+		store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
+		s->memory.now_ms += 3600000;
+		sharing_settle_under_calls(s);
+		assert_null(served_template(s));
+		service_has_type(s, "ClusterIP");
+		served_spec(s, arena_printf(a, "{'service':{'type':'%s'}}", cases[i][2]));
+		sharing_settle_under_calls(s);
+		move_complete(s);
+		service_has_type(s, cases[i][2]);
+	}
+}
+
+static void a_member_whose_move_is_refused_still_loses_access(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = member_behind(a, "{'type':'ClusterIP'}");
+
+	move_to(s, "");
+	access_withdraw(s);
+	served_says(s, "Accepted", "spec.service.type");
+	sharing_assert_file(s, "team", "store_conf", "10.9.0.0/16");
+	sharing_assert_file(s, "team", "store_login.json", "mallory");
+	sharing_assert_file(s, "team", "store_keys.json", "second");
+}
+
+static void a_deleted_gateway_counts_as_restricted(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = member_behind(a, "{}");
+
+	memory_delete(&s->memory, KIND_SHARED_GATEWAY, "shop", "team");
+	served_spec(s, "{'sharedGateway':''}");
+	for (int i = 0; i < 2; i++) {
+		sharing_settle(s);
+		served_says(s, "Accepted", "\"team\", which no longer exists");
+		service_has_type(s, "ClusterIP");
+		memory_delete(&s->memory, KIND_SECRET, "shop", "store.member-of.team");
+	}
+	served_spec(s, "{'service':{'type':'LoadBalancer'}}");
+	sharing_settle(s);
+	service_has_type(s, "LoadBalancer");
+}
+
+static void a_move_that_opens_nothing_needs_no_service_type(void **state UNUSED)
+{
+	static const char *const cases[][3] = {
+		{ "{'port':443}", "{'sharedGateway':''}", "LoadBalancer" },
+		{ "{'type':'ClusterIP'}", "{'sharedGateway':'','httpRoute':{}}", "ClusterIP" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = member_behind(a, cases[i][0]);
+
+		served_spec(s, cases[i][1]);
+		sharing_settle_under_calls(s);
+		served_says(s, "Ready", "True");
+		assert_null(served_status(s, "sharedGateway"));
+		service_has_type(s, cases[i][2]);
+	}
+}
+
 /* Moves the open member to its own pods and protects it. Returns its former offer. */
 static const char *open_member_leave(struct served *s)
 {
@@ -334,6 +434,10 @@ int main(void)
 		cmocka_unit_test(a_member_remembers_an_operator_mode_that_is_not_configured),
 		cmocka_unit_test(an_api_keeps_its_pods_until_a_shared_pod_confirms_it),
 		cmocka_unit_test(a_deleted_gateway_has_no_clients_to_wait_for),
+		cmocka_unit_test(a_member_leaves_a_restricted_gateway_only_with_a_service_type),
+		cmocka_unit_test(a_member_whose_move_is_refused_still_loses_access),
+		cmocka_unit_test(a_deleted_gateway_counts_as_restricted),
+		cmocka_unit_test(a_move_that_opens_nothing_needs_no_service_type),
 		cmocka_unit_test(a_forgotten_offer_is_never_served),
 		cmocka_unit_test(an_offer_that_appears_after_the_move_is_deleted),
 		cmocka_unit_test(a_member_without_a_record_keeps_its_offers),

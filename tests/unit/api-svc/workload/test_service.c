@@ -89,11 +89,32 @@ static void the_type_changes_trust_only_by_default_and_behind_a_route(void **sta
 	}
 }
 
+static void the_type_load_balancer_changes_nothing(void **state UNUSED)
+{
+	static const char *const modes[][3] = { { "default", "LoadBalancer", "absent" },
+		{ "clusterIP", "ClusterIP", "type: has no effect" } };
+
+	for (size_t i = 0; i < ARRAY_LEN(modes); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+
+		served_configure(s, "controller-config",
+			arena_printf(a, "{'operatorMode':'%s'}", modes[i][0]));
+		edit(s, "{'ingressHostname':'shop.example'}");
+		const struct json *template = served_template(s);
+
+		edit(s, "{'service':{'type':'LoadBalancer'}}");
+		assert_string_equal(type_of(s, "store"), modes[i][1]);
+		served_says(s, "UnusedFields", modes[i][2]);
+		assert_true(json_equal(served_template(s), template));
+	}
+}
+
 static void invalid_and_ineffective_values_are_reported(void **state UNUSED)
 {
 	static const char *const cases[][3] = {
-		{ "'type':'LoadBalancer'", "Accepted",
-			"type: is \"LoadBalancer\", expected ClusterIP" },
+		{ "'type':'NodePort'", "Accepted",
+			"type: is \"NodePort\", expected ClusterIP or LoadBalancer" },
 		{ "'port':9090", "Accepted", "port: is 9090, which is the gateway's port" },
 		{ "'port':9797", "Accepted", "port: is 9797" },
 		{ "'port':65536", "Accepted", "spec.service.port" },
@@ -260,6 +281,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_remedy_of_both_warnings_makes_an_allow_list_work),
 		cmocka_unit_test(the_type_changes_trust_only_by_default_and_behind_a_route),
+		cmocka_unit_test(the_type_load_balancer_changes_nothing),
 		cmocka_unit_test(invalid_and_ineffective_values_are_reported),
 		cmocka_unit_test(urls_follow_the_port_and_the_pods_are_unchanged),
 		cmocka_unit_test(routes_call_the_port_of_the_service),
