@@ -30,6 +30,16 @@
 
 #define ANNOTATION_OFFERED "apim.wso2.com/offered-at"
 
+/* On a member's Secret: no pod has confirmed the accepted stage. */
+#define ANNOTATION_ASSUMED "apim.wso2.com/assumed"
+
+#define PORT_REMEDY                                                                                \
+	"allow namespace \"%s\" to reach port %d of the gateway's pods, in NetworkPolicies and without the mTLS of a service mesh"
+
+enum {
+	ASSUMED_POLL_S = 60,
+};
+
 /* The progress of delivering a stage (a gateway's settings) to the pods that mount one Secret. */
 struct trial {
 	const struct inputs *in;
@@ -100,7 +110,8 @@ void stage_secret_need(const struct inputs *in, struct needs *n)
 			need_child(n, KIND_SHARED_GATEWAY, in->ns, gateway); /* for its admission */
 		if (stage_secret_is_live(in, name) &&
 			(secret_has(secret, STAGE_CANDIDATE) ||
-				secret_has(secret, STAGE_NEW_ISSUERS)))
+				secret_has(secret, STAGE_NEW_ISSUERS) ||
+				meta_annotation(secret, ANNOTATION_ASSUMED)))
 			reports_need(in, n);
 	}
 	/* A shared pod can be ready without serving this member. */
@@ -201,15 +212,30 @@ static bool pods_serve(const struct trial *t)
 	       t->n_serving + (is_certain ? t->n_unreachable : 0) == t->n_ready;
 }
 
-/* Returns whether the pods must be replaced, because the stage adds an issuer and no pod is
- * reachable. A running pod could refuse that stage unnoticed, whereas a new pod would fail its
- * readiness probe. */
+/* Returns whether the pods must be replaced, because none of them is reachable. A running pod could
+ * refuse the stage unnoticed, whereas a new pod would fail its readiness probe. */
 static bool trial_needs_rollout(const struct trial *t)
 {
-	const struct vec names = stage_secret_names(t->in);
+	return !t->gateway && !t->wanted->is_policy_update && pods_serve(t) && t->n_serving == 0;
+}
 
-	return !t->gateway && !t->wanted->is_policy_update && pods_serve(t) && t->n_serving == 0 &&
-	       new_issuers_list(t->in, t->wanted->text, &names);
+/* Returns whether a closed trial has accepted a member's stage without any pod's confirmation. A
+ * member's edit cannot replace the pods, because other members use them too. */
+static bool trial_is_assumed(const struct trial *t)
+{
+	return t->gateway && t->n_serving == 0 &&
+	       (secret_has(t->live, STAGE_CANDIDATE) ||
+		       meta_annotation(t->live, ANNOTATION_ASSUMED));
+}
+
+static struct check assumed_check(const struct trial *t)
+{
+	return check_again(
+		check_failed(t->in->arena, COND_EDIT_CONFIRMED, REASON_GATEWAY_UNREACHABLE,
+			PATIENCE_NONE,
+			"no pod of SharedGateway \"%s\" can be asked, so the pods may have refused the last edit; " PORT_REMEDY,
+			t->gateway, t->in->world->system_ns, GATEWAY_METRICS_PORT),
+		ASSUMED_POLL_S);
 }
 
 /* Returns whether the wanted stage must remain a candidate, which pods try before it is
@@ -266,9 +292,11 @@ static struct check trial_check(const struct trial *t, bool is_open)
 	if (t->unreachable)
 		return refresh_poll(w,
 			check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
-				"pod %s cannot be asked for its settings, so the edit is awaited for %d s; allow namespace \"%s\" to reach port %d of the gateway's pods, in NetworkPolicies and without the mTLS of a service mesh",
-				t->unreachable->name, REFRESH_CERTAIN_S, w->system_ns,
-				GATEWAY_METRICS_PORT),
+				"pod %s cannot be asked for its settings, so the edit is awaited for %d s%s; " PORT_REMEDY,
+				t->unreachable->name, REFRESH_CERTAIN_S,
+				t->gateway || t->n_serving > 0 ? ""
+							       : ", and then the pods are replaced",
+				w->system_ns, GATEWAY_METRICS_PORT),
 			t->since_s);
 	return refresh_poll(w,
 		check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
@@ -346,7 +374,8 @@ static struct json *secret_annotations(const struct trial *t, bool is_open)
 	struct json *all;
 
 	if (!is_open)
-		return json_format(a, "{%s:'none'}", ANNOTATION_CANDIDATE);
+		return json_format(a, "{%s:'none',%s:%s}", ANNOTATION_CANDIDATE, ANNOTATION_ASSUMED,
+			trial_is_assumed(t) ? "true" : NULL);
 	all = json_format(a, "{%s:%s,%s:%s}", ANNOTATION_CANDIDATE,
 		trial_needs_rollout(t) ? CANDIDATE_UNCONFIRMED : state, ANNOTATION_OFFERED,
 		clock_rfc3339(a, t->since_s * 1000));
@@ -375,6 +404,8 @@ struct check stage_secret_apply(
 		vec_foreach (const struct report *, r, &t.awaited)
 			refresh_pod(p, r, wanted->revision, t.since_s);
 	}
+	if (!is_open && trial_is_assumed(&t) && str_eq(t.gateway, in->api.shared_gateway))
+		plan_check(p, assumed_check(&t));
 	return trial_check(&t, is_open);
 }
 

@@ -72,7 +72,8 @@ bool report_is_wanted(const struct world *w, const struct report *r)
 	return r->secret && r->address &&
 	       (w->root_ref.kind == KIND_SHARED_GATEWAY ||
 		       status_condition(w->root, COND_RECONCILING) ||
-		       status_condition(w->root, COND_STALLED));
+		       status_condition(w->root, COND_STALLED) ||
+		       status_condition(w->root, COND_EDIT_CONFIRMED));
 }
 
 bool report_lacks_member(const struct report *r)

@@ -37,7 +37,7 @@ struct vec reports_read(const struct world *w);
 bool pod_has_ended(const struct json *pod);
 
 /* Returns whether to send GET /stage to the pod. An API asks only while it is Reconciling or
- * Stalled. */
+ * Stalled, or while no pod has confirmed its last edit. */
 bool report_is_wanted(const struct world *w, const struct report *r);
 
 /* Returns whether a shared pod has reported that it does not serve the API. */

@@ -46,6 +46,8 @@ static const struct condition_rule api[] = {
 	  .flags = SHOW_PROBLEM | SHOW_WARNING, .title = "policies" },
 	{ COND_POLICIES_RESOLVED, REASON_COST_NOT_MEASURED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING, .title = "policies" },
+	{ COND_EDIT_CONFIRMED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
+	  .title = "unconfirmed" },
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True",
 	  .title = "insecure" },
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,

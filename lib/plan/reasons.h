@@ -18,6 +18,7 @@
 #define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
+#define COND_EDIT_CONFIRMED "EditConfirmed"	      /* False or absent */
 #define COND_ISSUERS_USABLE "IssuersUsable"	      /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* fetched keys and shared keys */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */

@@ -209,17 +209,52 @@ static void a_refused_stage_is_accepted_only_when_a_pod_takes_it(void **state UN
 	assert_non_null(strstr(served_stage(s), "misspelt"));
 }
 
-static void a_pod_that_cannot_be_asked_gets_time(void **state UNUSED)
+static void a_pod_that_cannot_be_asked_gets_time_if_another_confirms(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = running(a, JWT("good"));
+	const struct json *template = served_template(s);
 
+	pod_create(s, "b", "True");
 	json_set(a, responses, "a", json_format(a, "{'error':'timed out'}"));
 	edit(s, "{'timeoutSeconds':5}");
-	served_reconcile_after(s, 99);
+	pod_takes(s, "b");
+	served_reconcile_after(s, 98);
 	served_says(s, "Ready", "to reach port 9797");
 	served_reconcile_after(s, 1);
 	served_says(s, "Ready", "True");
+	assert_true(json_equal(template, served_template(s)));
+}
+
+static void each_edit_that_no_pod_can_confirm_replaces_the_pods_once(void **state UNUSED)
+{
+	static const char *const edits[] = { "{'timeoutSeconds':5}", "{'timeoutSeconds':6}",
+		"{'timeoutSeconds':5}" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, JWT("good"));
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		const int64_t generation = meta_generation(served_get(s, KIND_DEPLOYMENT, "store"));
+		const char *before = entry(s, "revision");
+
+		json_set(a, responses, "a", json_format(a, "{'error':'timed out'}"));
+		edit(s, edits[i]);
+		served_reconcile_after(s, 100);
+		served_says(s, "Ready", "the pods are replaced");
+		served_reconcile_after(s, 5);
+		served_says(s, "Ready", "Unknown");
+		assert_string_equal(json_str(served_status(s, "revision")), before);
+
+		memory_delete(&s->memory, KIND_POD, "shop", "a");
+		pod_create(s, "a", "True");
+		json_set(a, responses, "a", json_format(a, "{'error':'timed out'}"));
+		served_settle(s);
+		served_reconcile_after(s, 200);
+		served_says(s, "Ready", "True");
+		assert_string_not_equal(json_str(served_status(s, "revision")), before);
+		assert_int_equal(
+			meta_generation(served_get(s, KIND_DEPLOYMENT, "store")), generation + 1);
+	}
 }
 
 static void rollout_begin(struct served *s)
@@ -371,7 +406,8 @@ int main(void)
 		cmocka_unit_test(a_pod_that_missed_the_secret_is_annotated_again),
 		cmocka_unit_test(an_undo_waits_for_pods_that_took_the_edit),
 		cmocka_unit_test(a_refused_stage_is_accepted_only_when_a_pod_takes_it),
-		cmocka_unit_test(a_pod_that_cannot_be_asked_gets_time),
+		cmocka_unit_test(a_pod_that_cannot_be_asked_gets_time_if_another_confirms),
+		cmocka_unit_test(each_edit_that_no_pod_can_confirm_replaces_the_pods_once),
 		cmocka_unit_test(old_pods_keep_their_stage_until_the_rollout_ends),
 		cmocka_unit_test(a_rollout_does_not_bring_in_a_refused_issuer),
 		cmocka_unit_test(a_password_is_awaited_until_the_pod_reports_it),

@@ -4,6 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "tests/support/sharing.h"
@@ -493,6 +494,55 @@ static void the_advice_to_restart_pods_names_the_shared_ones(void **state UNUSED
 	served_says(s, "Reconciling", "restart deployment -n shop team");
 }
 
+static struct served *member_with_unconfirmed_edit(struct arena *a)
+{
+	struct served *s = sharing_with_member(a);
+	const char *revision = json_str(served_status(s, "revision"));
+	const int64_t generation = meta_generation(served_get(s, KIND_DEPLOYMENT, "team"));
+
+	served_says(s, "EditConfirmed", "absent");
+	sharing_block_reports(true);
+	served_spec(s, "{'timeoutSeconds':5}");
+	sharing_settle(s);
+	served_says(s, "Ready", "Unknown");
+	s->memory.now_ms += 100000;
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "absent");
+	served_says(s, "EditConfirmed", "False GatewayUnreachable");
+	assert_string_not_equal(sharing_file(s, "team", "store_revision"), revision);
+	assert_int_equal(meta_generation(served_get(s, KIND_DEPLOYMENT, "team")), generation);
+	return s;
+}
+
+static void an_unconfirmed_edit_warns_until_a_pod_confirms_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = member_with_unconfirmed_edit(a);
+
+	assert_true(condition_rule(KIND_API, "EditConfirmed", NULL)->flags & SHOW_WARNING);
+	assert_non_null(served_status(s, "requeue"));
+	sharing_block_reports(false);
+	sharing_settle(s);
+	served_says(s, "EditConfirmed", "absent");
+	served_says(s, "Ready", "True");
+	assert_null(served_status(s, "requeue"));
+}
+
+static void the_refusal_of_an_unconfirmed_edit_appears_once_a_pod_responds(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = member_with_unconfirmed_edit(a);
+
+	sharing_block_reports(false);
+	sharing_set_report(s, "team",
+		arena_printf(a,
+			"{'revision':'old','files':{},'refused':{'revision':'%s','message':'no keys'}}",
+			sharing_file(s, "team", "store_revision")));
+	sharing_settle(s);
+	served_says(s, "Ready", "False RevisionRefused");
+}
+
 static void new_members_leave_room_for_an_edit_of_the_largest_one(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -565,6 +615,8 @@ int main(void)
 		cmocka_unit_test(a_member_stops_serving_during_its_foreground_deletion),
 		cmocka_unit_test(a_refused_member_has_no_address),
 		cmocka_unit_test(the_advice_to_restart_pods_names_the_shared_ones),
+		cmocka_unit_test(an_unconfirmed_edit_warns_until_a_pod_confirms_it),
+		cmocka_unit_test(the_refusal_of_an_unconfirmed_edit_appears_once_a_pod_responds),
 		cmocka_unit_test(new_members_leave_room_for_an_edit_of_the_largest_one),
 		cmocka_unit_test(the_root_overlaps_every_base_path),
 		cmocka_unit_test(a_full_pack_takes_an_edit_that_does_not_grow),
