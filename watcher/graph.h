@@ -132,9 +132,10 @@ struct root {
 	struct requeue {
 		int64_t at_s; /* status.requeue.at, or 0 if unset */
 		int64_t interval_s;
-		int64_t due_s;	 /* at_s, or the next repetition */
-		int64_t repeats; /* requests so far */
-		uint64_t stall;	 /* fingerprint of what has stalled it, or 0 if it is not Stalled */
+		int64_t due_ms;		/* of the next request */
+		int64_t eager_until_ms; /* until then, it is repeated at each step of the timer */
+		int64_t repeats;	/* requests so far */
+		uint64_t stall; /* fingerprint of what has stalled it, or 0 if it is not Stalled */
 	} requeue;
 	struct {			 /* of an API: key_check.h */
 		struct key_group *group; /* NULL: its keys are not checked */
@@ -193,8 +194,12 @@ struct index {
 		bool are_possible; /* false saves the search */
 		int64_t due_us;
 	} strays;
-	int64_t portal_us;    /* not before then another API is told of the portal */
-	int64_t requeue_s;    /* no requeue is requested before then */
+	int64_t portal_us; /* not before then another API is told of the portal */
+	struct {
+		int64_t due_ms;	    /* no requeue is requested before then */
+		int64_t second;	    /* of the last request */
+		size_t n_requested; /* in that second */
+	} requeues;
 	uint64_t system_mark; /* lib/plan/mark.h */
 	uint64_t listed;      /* bit set: listed at least once */
 	bool lacks_mesh;      /* the cluster does not serve Istio's kinds */

@@ -12,6 +12,9 @@ enum {
 };
 
 void requeue_read(struct index *ix, struct root *r, const struct json *object);
-void requeue_tick(struct index *ix);
+
+/* Requests the reconciles that are due. Returns the milliseconds until the next call is needed, up
+ * to max_ms. */
+int requeue_tick(struct index *ix, int max_ms);
 
 #endif

@@ -222,7 +222,7 @@ int index_tick(struct index *ix, int most)
 		if (upgrade_tick(ix) && most > UPGRADE_TICK_MS)
 			most = UPGRADE_TICK_MS;
 		portal_change_publish_next(ix, now);
-		requeue_tick(ix);
+		most = requeue_tick(ix, most);
 		key_check_tick(ix);
 		strays_tick(ix);
 	}

@@ -127,6 +127,45 @@ static void an_object_that_is_not_stalled_keeps_its_interval(void **state)
 		assert_int_equal(seconds_until_requeue(s), 5);
 }
 
+/* Sleeps as long as the watcher's loop would, and returns the number of requests. */
+static int requests_within(struct scene *s, int ms)
+{
+	int n = 0;
+
+	while (ms > 0) {
+		const int sleep_ms = index_tick(s->index, ms);
+
+		passes(s, sleep_ms);
+		ms -= sleep_ms;
+		while (told(s))
+			n++;
+	}
+	return n;
+}
+
+static void the_shortest_interval_begins_with_five_requests_a_second(void **state)
+{
+	SCENE;
+
+	lists_end(s);
+	passes(s, 130);
+	put_requeued(s, "store", 1);
+	for (int i = 0; i < 25; i++)
+		assert_int_equal(requests_within(s, 200), 1);
+	(void)requests_within(s, 1000);
+	assert_int_equal(requests_within(s, 10000), 10);
+}
+
+static void many_edits_share_the_limit_of_requests(void **state)
+{
+	SCENE;
+
+	lists_end(s);
+	for (int i = 0; i < 7; i++)
+		put_requeued(s, arena_printf(s->arena, "edited-%d", i), 1);
+	assert_in_range(requests_within(s, 3000), 3 * REQUEUES_PER_S, 4 * REQUEUES_PER_S);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -135,6 +174,8 @@ int main(void)
 		OF_AN_INDEX(a_new_failure_goes_before_old_ones),
 		OF_AN_INDEX(a_stalled_object_backs_off_until_an_input_changes),
 		OF_AN_INDEX(an_object_that_is_not_stalled_keeps_its_interval),
+		OF_AN_INDEX(the_shortest_interval_begins_with_five_requests_a_second),
+		OF_AN_INDEX(many_edits_share_the_limit_of_requests),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
