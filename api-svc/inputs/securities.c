@@ -16,8 +16,10 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -96,17 +98,46 @@ struct callers {
 	struct vec plans; /* const char * */
 };
 
+/* Returns the policy in a Secret with only one consumer for each combination of plan and scopes,
+ * and without their other fields. Returns NULL if it cannot be parsed. */
+static const char *policy_condense(
+	struct arena *a, const struct json *secret, const char *argument UNUSED)
+{
+	size_t n = 0;
+	const char *text = data_entry(a, secret, SECURITY_POLICY_KEY, &n);
+	struct err ignored;
+	struct json *policy = text ? json_parse(a, text, n, &ignored) : NULL;
+	struct json *distinct = json_array(a);
+	struct map known = { 0 };
+
+	if (!json_get(policy, "consumers"))
+		return policy ? text : NULL;
+	json_foreach (consumer, json_get(policy, "consumers")) {
+		const char *plan = json_get_str(consumer, "plan");
+		const struct json *scopes = json_get(consumer, "scopes");
+		const struct span key = span_of(arena_printf(
+			a, "%s %s", plan ? plan : "", scopes ? json_canonical(a, scopes) : ""));
+
+		if (map_get(&known, key))
+			continue;
+		map_set(a, &known, key, distinct);
+		json_add(distinct, json_format(a, "{'plan':%s,'scopes':%j}", plan, scopes));
+	}
+	json_set(a, policy, "consumers", distinct);
+	return json_text(a, policy);
+}
+
 /* Reads a policy with an empty list in place of its consumers. They can take several megabytes in
  * each reconcile, and only their presence, scopes and plans matter here. ret_callers may be NULL.
  */
-static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret,
-	struct callers *ret_callers)
+static bool policy_parse(const struct inputs *in, const struct json *secret,
+	struct security_policy *ret, struct callers *ret_callers)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	size_t n = 0;
-	const char *text = data_entry(scratch, secret, SECURITY_POLICY_KEY, &n);
+	const char *text = memo_call(in->world->memo, scratch, policy_condense, secret, NULL);
 	struct err ignored;
-	struct json *policy = text ? json_parse(scratch, text, n, &ignored) : NULL;
+	struct json *policy = text ? json_parse(scratch, text, strlen(text), &ignored) : NULL;
+	struct arena *a = in->arena;
 
 	if (!policy)
 		return false;
@@ -123,7 +154,7 @@ static bool policy_parse(struct arena *a, const struct json *secret, struct secu
 
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret)
 {
-	return policy_parse(in->arena, find_policy(in, name), ret, NULL);
+	return policy_parse(in, find_policy(in, name), ret, NULL);
 }
 
 static void fill_issuer(
@@ -195,7 +226,7 @@ static bool compiled_policy_read(struct inputs *in, const char *name, const stru
 	struct scope_sets *scopes = &callers->scopes;
 	struct security_policy policy;
 
-	if (!policy_parse(in->arena, secret, &policy, callers))
+	if (!policy_parse(in, secret, &policy, callers))
 		return false;
 	vec_foreach (const struct security_policy_entry *, e, &policy.entries)
 		if (policy.type == SECURITY_BASIC)
@@ -248,7 +279,7 @@ bool securities_get_public(const struct inputs *in, const char *name, struct too
 	const struct json *secret = find_policy(in, name);
 	struct security_policy policy;
 
-	if (!policy_parse(in->arena, secret, &policy, NULL))
+	if (!policy_parse(in, secret, &policy, NULL))
 		return false;
 	*ret = security_of_policy(in, name, &policy);
 	ret->is_own_default = security_is_team_default(in, name, ref_of(secret).ns);

@@ -12,6 +12,7 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
@@ -71,13 +72,18 @@ void credentials_need(const struct inputs *in, struct needs *n)
 }
 
 /* Readers of a pod's report cannot read the uid, so they cannot test a guess. */
-const char *credentials_version(struct arena *a, const struct json *policy_secret)
+static const char *version_compute(
+	struct arena *a, const struct json *policy_secret, const char *argument UNUSED)
 {
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct json *salted = json_format(scratch, "[%s,%j]", meta_uid(policy_secret),
+	const struct json *salted = json_format(a, "[%s,%j]", meta_uid(policy_secret),
 		json_path(policy_secret, "data", SECURITY_POLICY_KEY, NULL));
 
-	return base64_encode(a, json_sha256(scratch, salted), VERSION_DIGITS);
+	return base64_encode(a, json_sha256(a, salted), VERSION_DIGITS);
+}
+
+const char *credentials_version(const struct inputs *in, const struct json *policy_secret)
+{
+	return memo_call(in->world->memo, in->arena, version_compute, policy_secret, NULL);
 }
 
 /* The copy of a deleted Security is closed. It is unchanged while only the policy is missing. */
@@ -98,7 +104,7 @@ static void copy(struct plan *p, const struct inputs *in, const char *security)
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 				"'data':{'" SECURITY_POLICY_KEY "':%s,%s:%s}}",
 				name, text, CREDENTIALS_VERSION,
-				is_deleted ? CREDENTIALS_CLOSED : credentials_version(a, from)),
+				is_deleted ? CREDENTIALS_CLOSED : credentials_version(in, from)),
 			from);
 }
 

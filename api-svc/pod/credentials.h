@@ -11,7 +11,6 @@
 
 #include "lib/base/vec.h"
 
-struct arena;
 struct inputs;
 struct json;
 struct needs;
@@ -25,7 +24,7 @@ struct world;
 #define CREDENTIALS_CLOSED "Y2xvc2Vk" /* that entry for a deleted Security: "closed" in base64 */
 
 /* Returns that entry, in base64, for the Secret with a Security's compiled policy. */
-const char *credentials_version(struct arena *a, const struct json *policy_secret);
+const char *credentials_version(const struct inputs *in, const struct json *policy_secret);
 
 /* const char *: the Securities of which there are copies. */
 struct vec credentials_recorded(const struct world *w);

@@ -176,7 +176,7 @@ static struct security_file present_file(const struct inputs *in, const struct u
 		!securities_get_public(in, s->name, &ignored))
 		return (struct security_file){ json_path(policy->json, "data", SECURITY_POLICY_KEY,
 						       NULL),
-			json_string(a, credentials_version(a, policy->json)) };
+			json_string(a, credentials_version(in, policy->json)) };
 	const char *deny_list = deny_lists_entry(in, s->name);
 
 	return (struct security_file){ deny_list ? json_string(a, deny_list) : NULL, NULL };

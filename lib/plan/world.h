@@ -23,6 +23,7 @@ struct context {
 struct world {
 	struct arena *arena;	 /* for needs: released after each round */
 	struct context *context; /* NULL: nothing is kept */
+	struct memo *memo;	 /* see memo.h; may be NULL */
 	struct ref root_ref;	 /* the object that a message told us to look at */
 	const struct json *root; /* NULL: it does not exist (any more) */
 	struct vec objects;	 /* struct object *: everything else that was asked for by name */

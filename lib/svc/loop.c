@@ -9,6 +9,7 @@
 #include "lib/bus/bus.h"
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
+#include "lib/plan/memo.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/metrics.h"
@@ -84,7 +85,8 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.system_ns = o->system_namespace,
 		.instance = o->pod_name,
 		.env = read_env(life, s->env),
-		.cache = object_cache_new() };
+		.cache = object_cache_new(),
+		.memo = memo_new(life) };
 	l->scheduler =
 		scheduler_new(&l->rt, (struct scheduler_wait){ wait_for_responses, l->kube });
 	return true;

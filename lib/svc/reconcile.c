@@ -180,6 +180,7 @@ static struct outcome reconcile_once(struct runtime *rt, struct arena *a, const 
 	unsigned int attempt, bool *ret_may_be_gone)
 {
 	struct world w = { .arena = a,
+		.memo = rt->memo,
 		.published_s = rt->in_hand ? rt->in_hand->stored_s : 0,
 		.attempt = attempt,
 		.is_key_check = msg->is_key_check && attempt == 1 };

@@ -46,6 +46,7 @@ struct runtime {
 	const char *instance; /* pod name, for events */
 	const struct json *env;
 	struct object_cache *cache;	/* of inputs; NULL: none */
+	struct memo *memo;		/* may be NULL */
 	const struct delivery *in_hand; /* kept alive during a long reconcile; NULL in tests */
 	int64_t kept_alive_us;
 	int64_t admitted_us;	     /* when the reconcile started, or last waited for memory */

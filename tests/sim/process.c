@@ -13,6 +13,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
@@ -447,6 +448,7 @@ struct process *process_new(struct sim *s, enum role role, const char *name)
 		.clock = { p, now_ms, monotonic_us, random_bits },
 		.system_ns = SYSTEM_NS,
 		.instance = name,
+		.memo = memo_new(s->arena),
 		.env = json_format(s->arena,
 			"{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'gateway:1','KANIKO_IMAGE':'kaniko:1',"
 			"'BUILD_PARALLELISM':%s}",

@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -28,6 +29,7 @@ struct served *served_new(struct arena *a)
 		.bus = memory_bus(&s->memory),
 		.clock = memory_clock(&s->memory),
 		.system_ns = "wso2-system",
+		.memo = memo_new(a),
 		.env = json_format(a, "{'TOOLKIT_IMAGE':'t:1','RUNTIME_IMAGE':'g:1'}") };
 	log_open("test", LOG_ERROR);
 	served_configure(s, "controller-config",
