@@ -166,8 +166,9 @@ struct validity operator_bus_validity(const struct world *w)
 	const char *chain = data_entry(w->arena, secret, "tls.crt", NULL);
 	const char *ca = data_entry(w->arena, secret, "ca.crt", NULL);
 	const char *all = arena_printf(w->arena, "%s\n%s", chain ? chain : "", ca ? ca : "");
+	const struct vec dates = chain_dates(w->arena, all, strlen(all));
 
-	return chain_validity(all, strlen(all), w->now_s);
+	return validity_find_most_urgent(&dates, w->now_s);
 }
 
 /* ---- operator-status ---- */

@@ -9,6 +9,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/chain.h"
@@ -78,14 +79,26 @@ static void check_signing_key(const struct world *w, struct inputs *in)
 			in->ns, err.msg);
 }
 
-bool certificates_secret_is_usable(struct arena *a, const struct json *secret, struct err *err)
+static const char *pair_error(
+	struct arena *a, const struct json *secret, const char *argument UNUSED)
 {
 	const char *certificate = data_entry(a, secret, "tls.crt", NULL);
 	const char *key = data_entry(a, secret, "tls.key", NULL);
+	struct err err;
 
 	if (!certificate || !key)
-		return err_set(err, ERR_INVALID, "expected the entries tls.crt and tls.key");
-	return pair_is_valid(certificate, key, err) && pair_chain_is_loadable(certificate, err);
+		return "expected the entries tls.crt and tls.key";
+	if (pair_is_valid(certificate, key, &err) && pair_chain_is_loadable(certificate, &err))
+		return NULL;
+	return arena_dup(a, err.msg);
+}
+
+bool certificates_secret_is_usable(
+	const struct inputs *in, const struct json *secret, struct err *err)
+{
+	const char *error = memo_call(in->world->memo, in->arena, pair_error, secret, NULL);
+
+	return !error || err_set(err, ERR_INVALID, "%s", error);
 }
 
 static void listener_check(struct inputs *in, const char *name)
@@ -105,7 +118,7 @@ static void listener_check(struct inputs *in, const char *name)
 			"Secret \"%s\" of spec.tlsSecretName not found; create it: kubectl create "
 			"secret tls %s -n %s --cert=FILE --key=FILE",
 			name, name, in->ns);
-	else if (!certificates_secret_is_usable(in->arena, o->json, &err))
+	else if (!certificates_secret_is_usable(in, o->json, &err))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"%s\" of spec.tlsSecretName: %s", name, err.msg);
 	else if (in->no_credentials)

@@ -4,7 +4,6 @@
 #ifndef API_SVC_POD_BACKEND_CERTIFICATES_H
 #define API_SVC_POD_BACKEND_CERTIFICATES_H
 
-struct arena;
 struct err;
 struct inputs;
 struct json;
@@ -20,6 +19,7 @@ void certificates_need(const struct inputs *in, struct needs *n);
 void certificates_fill(const struct inputs *in, struct pod *pod);
 
 /* Returns whether a gateway can present the certificate in a Secret's tls.crt and tls.key. */
-bool certificates_secret_is_usable(struct arena *a, const struct json *secret, struct err *err);
+bool certificates_secret_is_usable(
+	const struct inputs *in, const struct json *secret, struct err *err);
 
 #endif

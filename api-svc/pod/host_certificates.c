@@ -12,6 +12,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/cert.h"
@@ -73,14 +74,20 @@ void host_certificates_fill(const struct inputs *in, struct pod *pod)
 		pod_mount_projection(pod, POD_HOSTS_VOLUME, sources, HOST_TLS_FOLDER);
 }
 
+/* Returns the host if a usable Secret's certificate is valid for it, and otherwise NULL. */
+static const char *host_match(struct arena *a, const struct json *secret, const char *host)
+{
+	return cert_is_for_host(data_entry(a, secret, "tls.crt", NULL), host) ? host : NULL;
+}
+
 /* Checks a usable Secret's certificate against each host that names the Secret. */
 static struct check names_check(const struct inputs *in, const struct host_certificate *c)
 {
 	const struct vec hosts = gateways_allowed_hosts(in);
-	const char *pem = data_entry(in->arena, c->object, "tls.crt", NULL);
 
 	vec_foreach (const struct host *, host, &hosts)
-		if (str_eq(host->tls_secret, c->secret) && !cert_is_for_host(pem, host->name))
+		if (str_eq(host->tls_secret, c->secret) &&
+			!memo_call(in->world->memo, in->arena, host_match, c->object, host->name))
 			return check_failed(in->arena, COND_CERTIFICATES_VALID,
 				REASON_INVALID_SECRET, PATIENCE_NONE,
 				"the certificate of Secret \"%s\" is not valid for %s, so clients refuse it; add that host to its subjectAltName (dnsNames in cert-manager), or name another Secret",
@@ -98,7 +105,7 @@ static struct check secret_check(const struct inputs *in, const struct host_cert
 			"Secret \"%s\" does not exist yet, so %s has no certificate of its own; create the Secret, "
 			"or see kubectl describe certificates,challenges -n %s",
 			c->secret, c->host, in->ns);
-	if (!certificates_secret_is_usable(in->arena, c->object, &err))
+	if (!certificates_secret_is_usable(in, c->object, &err))
 		return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_INVALID_SECRET,
 			PATIENCE_NONE, "Secret \"%s\" of host %s cannot be used: %s", c->secret,
 			c->host, err.msg);

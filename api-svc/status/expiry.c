@@ -10,6 +10,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/members.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -43,17 +44,51 @@ static void keep_earlier(const struct inputs *in, struct expiry *first, struct e
 		*first = other;
 }
 
+/* `dates` is the result of chain_dates. */
+static struct expiry chain_expiry(const struct inputs *in, struct vec dates, const char *secret)
+{
+	const int64_t now_s = in->world->now_s;
+	const struct validity urgent = validity_find_most_urgent(&dates, now_s);
+	const struct validity *first = dates.n > 0 ? dates.at[0] : NULL;
+
+	return (struct expiry){ urgent, "Secret", secret,
+		.is_tolerated = first && urgent.not_after <= now_s && first->not_after > now_s };
+}
+
 static struct expiry bundle_expiry(const struct inputs *in, struct span bundle, const char *secret)
 {
-	struct expiry e = { chain_validity(bundle.at, bundle.n, in->world->now_s), "Secret", secret,
-		false };
-	struct err ignored;
-	struct cert first;
+	return chain_expiry(in, chain_dates(in->arena, bundle.at, bundle.n), secret);
+}
 
-	e.is_tolerated = e.dates.not_after > 0 && e.dates.not_after <= in->world->now_s &&
-			 !(cert_read(in->arena, bundle.at, bundle.n, &first, &ignored) &&
-				 first.not_after <= in->world->now_s);
-	return e;
+/* Returns the dates of a TLS Secret's chain as a JSON array of pairs. */
+static const char *tls_dates_decode(
+	struct arena *a, const struct json *secret, const char *argument UNUSED)
+{
+	const struct span pem = span_of(data_entry(a, secret, "tls.crt", NULL));
+	const struct vec dates = chain_dates(a, pem.at, pem.n);
+	struct json *pairs = json_array(a);
+
+	vec_foreach (const struct validity *, v, &dates)
+		json_add(pairs, json_format(a, "{'from':%l,'to':%l}", v->not_before, v->not_after));
+	return json_text(a, pairs);
+}
+
+/* Works like chain_dates for a TLS Secret, which may be NULL. */
+static struct vec tls_dates(const struct inputs *in, const struct json *secret)
+{
+	struct arena *a = in->arena;
+	const char *text = memo_call(in->world->memo, a, tls_dates_decode, secret, NULL);
+	struct vec dates = { 0 };
+	struct err ignored;
+
+	json_foreach (pair, json_parse(a, text, strlen(text), &ignored)) {
+		struct validity *v = arena_alloc(a, sizeof(*v));
+
+		*v = (struct validity){ json_get_int(pair, "from", 0),
+			json_get_int(pair, "to", 0) };
+		vec_add(a, &dates, v);
+	}
+	return dates;
 }
 
 /* Returns the Ingress's TLS Secret, or NULL if there is no Ingress, the Secret is missing, or
@@ -67,18 +102,18 @@ static const struct json *ingress_secret(const struct inputs *in)
 		       : NULL;
 }
 
-static const char *host_pem(const struct inputs *in, const struct host_certificate *c)
+static const struct json *listener_secret(const struct inputs *in)
 {
-	return data_entry(in->arena, c->object, "tls.crt", NULL);
+	return world_get(in->world, KIND_SECRET, in->ns, in->api.tls_secret);
 }
 
 static struct expiry first_expiry(const struct inputs *in)
 {
-	const char *ingress_pem = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
-	struct expiry first = bundle_expiry(in, span_of(in->tls_certificate), in->api.tls_secret);
+	struct expiry first =
+		chain_expiry(in, tls_dates(in, listener_secret(in)), in->api.tls_secret);
 
-	keep_earlier(
-		in, &first, bundle_expiry(in, span_of(ingress_pem), in->conf.ingress.tls_secret));
+	keep_earlier(in, &first,
+		chain_expiry(in, tls_dates(in, ingress_secret(in)), in->conf.ingress.tls_secret));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
@@ -94,7 +129,7 @@ static struct expiry first_expiry(const struct inputs *in)
 			in, &first, bundle_expiry(in, (struct span){ c->bytes, c->n }, c->name));
 	}
 	vec_foreach (const struct host_certificate *, c, &in->host_certificates)
-		keep_earlier(in, &first, bundle_expiry(in, span_of(host_pem(in, c)), c->secret));
+		keep_earlier(in, &first, chain_expiry(in, tls_dates(in, c->object), c->secret));
 	vec_foreach (const char *, pem, &in->client_authorities)
 		keep_earlier(in, &first, bundle_expiry(in, span_of(pem), CLIENT_TRUST_SECRET));
 	return first;
@@ -152,14 +187,16 @@ static struct check not_before_check(
 		start_s - in->world->now_s);
 }
 
-/* Checks a certificate that clients see. `pem` may be NULL. */
-static struct check listener_not_before_check(
-	const struct inputs *in, const char *pem, const char *secret)
+/* Checks a certificate that clients see. The Secret may be NULL. */
+static struct check listener_not_before_check(const struct inputs *in, const struct json *secret)
 {
-	if (!pem)
+	const struct vec dates = tls_dates(in, secret);
+
+	if (dates.n == 0)
 		return CHECK_NONE;
-	return not_before_check(in, certificate_start_s(in->arena, pem),
-		arena_printf(in->arena, "Secret \"%s\"", secret), "clients refuse the gateway");
+	return not_before_check(in, ((const struct validity *)dates.at[0])->not_before,
+		arena_printf(in->arena, "Secret \"%s\"", ref_of(secret).name),
+		"clients refuse the gateway");
 }
 
 static struct check all_not_before_check(const struct inputs *in)
@@ -168,9 +205,9 @@ static struct check all_not_before_check(const struct inputs *in)
 	struct check c = not_before_check(in, authorities_start_s(in),
 		"Secret \"" CLIENT_TRUST_SECRET "\"", "no client certificate is trusted");
 
-	c = check_worse(c, listener_not_before_check(in, in->tls_certificate, in->api.tls_secret));
+	c = check_worse(c, listener_not_before_check(in, listener_secret(in)));
 	vec_foreach (const struct host_certificate *, host, &in->host_certificates)
-		c = check_worse(c, listener_not_before_check(in, host_pem(in, host), host->secret));
+		c = check_worse(c, listener_not_before_check(in, host->object));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)

@@ -95,32 +95,32 @@ static int64_t time_seconds(const ASN1_TIME *t)
 	return ASN1_TIME_to_tm(t, &tm) == 1 ? timegm(&tm) : 0;
 }
 
-/* Frees the certificate, which may be NULL, and returns the more urgent of its dates and `other`.
- */
-static struct validity validity_take(X509 *x, struct validity other, int64_t now_s)
+/* Adds the dates of a certificate, which may be NULL, and frees it. */
+static void dates_take(struct arena *a, struct vec *all, X509 *x)
 {
 	if (!x)
-		return other;
-	const struct validity own = { time_seconds(X509_get0_notBefore(x)),
-		time_seconds(X509_get0_notAfter(x)) };
+		return;
+	struct validity *dates = arena_alloc(a, sizeof(*dates));
 
+	*dates = (struct validity){ time_seconds(X509_get0_notBefore(x)),
+		time_seconds(X509_get0_notAfter(x)) };
+	vec_add(a, all, dates);
 	X509_free(x);
-	return validity_rank(own, now_s) < validity_rank(other, now_s) ? own : other;
 }
 
-struct validity chain_validity(const void *bytes, size_t n, int64_t now_s)
+struct vec chain_dates(struct arena *a, const void *bytes, size_t n)
 {
-	struct validity first = { 0 };
+	struct vec all = { 0 };
 
 	if (n == 0 || n > MAX_BYTES)
-		return first;
+		return all;
 	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(bytes, (int)n);
 	const unsigned char *der = bytes;
 	X509 *x;
 
-	first = validity_take(d2i_X509(NULL, &der, (long)n), first, now_s);
+	dates_take(a, &all, d2i_X509(NULL, &der, (long)n));
 	while (in && (x = PEM_read_bio_X509(in, NULL, NULL, NULL)))
-		first = validity_take(x, first, now_s);
+		dates_take(a, &all, x);
 	ERR_clear_error();
-	return first;
+	return all;
 }

@@ -3,7 +3,6 @@
 #define LIB_X509_CHAIN_H
 
 #include <stddef.h>
-#include <stdint.h>
 
 #include "lib/base/attr.h"
 #include "lib/x509/validity.h"
@@ -15,8 +14,8 @@ struct err;
  * there is none, or one is damaged; a private key is refused and never quoted. */
 char *chain_pem(struct arena *a, const void *bytes, size_t n, struct err *err) MUST_CHECK;
 
-/* Returns the dates of the most urgent certificate in a PEM or DER file (see validity_rank), or
- * zeroes if the file has none. */
-struct validity chain_validity(const void *bytes, size_t n, int64_t now_s);
+/* Returns the dates (struct validity *) of the certificates in a PEM or DER file, in their order.
+ */
+struct vec chain_dates(struct arena *a, const void *bytes, size_t n);
 
 #endif

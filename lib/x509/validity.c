@@ -16,3 +16,13 @@ int64_t validity_rank(struct validity v, int64_t now_s)
 		return INT64_MAX;
 	return warning_s <= now_s ? v.not_after : warning_s + VALIDITY_MAX_WARNING_S;
 }
+
+struct validity validity_find_most_urgent(const struct vec *all, int64_t now_s)
+{
+	struct validity first = { 0 };
+
+	vec_foreach (const struct validity *, v, all)
+		if (validity_rank(*v, now_s) < validity_rank(first, now_s))
+			first = *v;
+	return first;
+}

@@ -5,6 +5,8 @@
 
 #include <stdint.h>
 
+#include "lib/base/vec.h"
+
 enum {
 	VALIDITY_MAX_WARNING_S = 30 * 24 * 60 * 60,
 };
@@ -22,5 +24,8 @@ int64_t validity_warning_s(struct validity v);
  * first, in the order of their ends, and none of them ranks above now_s + VALIDITY_MAX_WARNING_S.
  * The others follow in the order of their warnings. */
 int64_t validity_rank(struct validity v, int64_t now_s);
+
+/* Returns the element (struct validity *) with the lowest rank, or zeroes if there is none. */
+struct validity validity_find_most_urgent(const struct vec *all, int64_t now_s);
 
 #endif
