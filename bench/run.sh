@@ -11,7 +11,7 @@ unset MAKEFLAGS
 OLD=${OLD:+$(readlink -m "$OLD")}
 OUT=build/bench/sections
 # The sections with a cluster come last, so that it takes no CPU time from the others. compare needs a new cluster.
-ALL=(proxies tls open-calls validation hooks members routes services growth ${OLD:+idle} compare kaniko builders)
+ALL=(proxies tls open-calls validation hooks members routes services growth edits ${OLD:+idle} compare kaniko builders)
 
 usage_error() { echo "bench: $*" >&2 && exit 2; }
 cluster_start() { cluster_is_up || hack/up.sh --minimal; }
@@ -61,6 +61,7 @@ section_measure() {
 	routes) bench/gateway/routes.py build/release ${OLD:+--old "$OLD/build/release"} ;;
 	services) bench/gateway/services.py build/release ${OLD:+"$OLD/build/release"} ;;
 	growth) growth_measure ;;
+	edits) bench/control-plane/alone.sh edits ;;
 	idle) python3 bench/gateway/idle.py "$OLD" ;;
 	kaniko) cluster_start && bench/control-plane/kaniko.sh "docker://$(sed -n 's/^gateway=//p' build/release/images.env)" ${OLD:+"$OLD"} . ;;
 	builders) cluster_start && bench/control-plane/builders.sh ;;

@@ -46,4 +46,5 @@ disown -a # those that are killed need no mention
 script=alone.py
 [[ ${1:-} != size ]] || script=size.py
 [[ ${1:-} != growth ]] || script=../growth/edits.py
+[[ ${1:-} != edits ]] || script=../growth/edit_costs.py
 PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# builders.sh [--runs N] [BUILDER...]: compares the time until a new API responds with that of the same objects applied by hand.
+# builders.sh [--runs N] [BUILDER...]: compares the time until a new API or document is served with that of the same objects applied by hand.
 #
 # Needs the operator on the local cluster (hack/up.sh --minimal).
 # shellcheck source=tests/e2e/lib.sh

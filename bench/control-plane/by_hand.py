@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import copy
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -187,7 +188,20 @@ class Speed(Bench):
         names += [name, hand]
         return new, new_by_hand
 
-    def row(self, builder: str, title: str) -> str:
+    def edit_pair_time(self, name: str, hand: str, n_pods: int) -> tuple[float, float]:
+        """Returns the seconds until an API serves a new document, and until its copy serves the resulting Deployment."""
+        self.await_pods(n_pods)
+        base = f"{name}-edited"
+        start = time.monotonic()
+        self.put_map(name, self.document(base).replace("products.default", self.args.backend) + OPEN)
+        edited = self.responds(name, base) - start
+        self.await_pods(n_pods)
+        deployment = self.copy_of(self.deployments, name, hand)
+        start = time.monotonic()
+        self.by_hand([deployment])
+        return edited, self.responds(hand, base) - start
+
+    def rows(self, builder: str, title: str) -> list[str]:
         """The kubelet looks at its containers once a second, so the runs start at evenly spread parts of that second."""
         config_set(builder=builder)
         names: list[str] = []
@@ -197,9 +211,17 @@ class Speed(Bench):
         for run in range(self.runs):
             self.phase = run / self.runs
             times.append(self.pair_time(builder, names))
+        edit_times = []
+        for run, (name, hand) in enumerate(list(itertools.batched(names, 2, strict=True))[-self.runs :]):
+            self.phase = run / self.runs
+            edit_times.append(self.edit_pair_time(name, hand, len(names)))
         self.remove(names)
-        new, new_by_hand = zip(*times, strict=True)
-        return f"| {title} | {seconds_text(new)} | {seconds_text(new_by_hand)} | {sum(new) / sum(new_by_hand):.2f} |"
+        return [row_text(title, times), row_text(f"{title}, for a new document", edit_times)]
+
+
+def row_text(title: str, times: list[tuple[float, float]]) -> str:
+    own, by_hand = zip(*times, strict=True)
+    return f"| {title} | {seconds_text(own)} | {seconds_text(by_hand)} | {sum(own) / sum(by_hand):.2f} |"
 
 
 def builder_check(namespace: str, name: str, builder: str) -> None:
@@ -226,9 +248,9 @@ def main() -> None:
     lines = ["| Builder | With the operator, s | Baseline, s | Relative to the baseline |", "|---|---|---|---|"]
     try:
         for builder in args.builders:
-            lines.append(speed.row(builder, f"`{builder}`"))
+            lines += speed.rows(builder, f"`{builder}`")
         with machine_load():
-            lines.append(speed.row(args.builders[0], f"`{args.builders[0]}` on a busy machine"))
+            lines += speed.rows(args.builders[0], f"`{args.builders[0]}` on a busy machine")
     finally:
         print(*lines, sep="\n")
         speed.close()

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from by_hand import UNVERIFIED, builder_check, config_set
 from products import ApimOperator, EnvoyGateway, Object, Product, SharedGateways
 
-FIRST_PATH, ADDED_PATH = "/products", "/products/101"
+FIRST_PATH, ADDED_PATH, ROUTED_PATH = "/products", "/products/101", "/products/151"
 LOW_LIMIT, HIGH_LIMIT = 3, 1000  # calls a minute
 BURST = 2 * LOW_LIMIT + 1  # exceeds the low limit even if a new window begins meanwhile
 TIMEOUT_S = 120
@@ -132,7 +132,7 @@ class Client:
 
 
 class Measurement:
-    """All APIs but one stay unchanged. Each run creates the last API anew, and edits it twice."""
+    """All APIs but one stay unchanged. Each run creates the last API anew, and edits it three times."""
 
     def __init__(self, args: argparse.Namespace) -> None:
         self.args = args
@@ -208,6 +208,15 @@ class Measurement:
             client.expect(404, ADDED_PATH)
             start = self.apply(self.product.operations(name, [FIRST_PATH, ADDED_PATH]))
             self.record("operation", client.await_operation(ADDED_PATH) - start)
+
+            self.settle(self.args.size, pause_s)
+            client.expect(404, ROUTED_PATH)
+            start = self.apply(self.product.route(name, [FIRST_PATH, ADDED_PATH], ROUTED_PATH))
+            served_at = client.await_operation(ROUTED_PATH)
+            self.record("route", served_at - start)
+            if self.product.edit_is_reported(name) is not None:
+                poll(f"{name} is Ready", lambda: self.product.edit_is_reported(name))
+                self.record("ready", time.monotonic() - served_at)
 
     def idle(self) -> None:
         self.settle(self.args.size, SETTLE_S)

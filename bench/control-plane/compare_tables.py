@@ -15,6 +15,8 @@ ROWS = {  # the title and the number of decimals
     "create": ("from `kubectl apply` to the first 200 of a new API, s", 2),
     "limit": ("until a changed rate limit is served, s", 2),
     "operation": ("until a new operation is served, s", 2),
+    "route": ("until a new route is served, s", 2),
+    "ready": ("from then until the API is `Ready`, s", 2),
     "others": ("creating all other APIs at once, s", 1),
 }
 

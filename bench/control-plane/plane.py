@@ -27,6 +27,7 @@ PLURALS = {
     "API": "apis",
     "Security": "securities",
     "RateLimiting": "ratelimitings",
+    "SharedGateway": "sharedgateways",
     "TargetEndpoint": "targetendpoints",
 }
 ISSUER = {"type": "JWT", "issuer": "https://idp.example", "audience": "shop"}  # its keys are found by OpenID discovery

@@ -50,6 +50,14 @@ class Product(abc.ABC):
         """Returns the object that lists an API's operations. Each forwards GET /NAME/PATH to /PATH of the backend."""
 
     @abc.abstractmethod
+    def route(self, name: str, paths: list[str], added: str) -> Object:
+        """Returns the object that adds a route to an API with these operations. It forwards as an operation does."""
+
+    def edit_is_reported(self, name: str) -> bool | None:
+        """Returns whether the API's status shows that its last edit is served, or None if no status shows that."""
+        return None
+
+    @abc.abstractmethod
     def api(self, name: str, per_minute: int, paths: list[str]) -> list[Object]:
         """Returns all objects of an API. The object that publishes it comes last, so that it is never served unprotected."""
 
@@ -116,6 +124,16 @@ class ApimOperator(Product):
                 },
             ),
         ]
+
+    def route(self, name: str, paths: list[str], added: str) -> Object:
+        api = self.api(name, 1, paths)[-1]
+        api["spec"]["routes"] = [{"path": added, "methods": ["GET"]}]
+        return api
+
+    def edit_is_reported(self, name: str) -> bool:
+        api = self.kube.request("GET", f"/apis/{WSO2}/namespaces/{self.namespace}/apis/{name}")
+        is_current = api["status"]["observedGeneration"] == api["metadata"]["generation"]
+        return bool(is_current and conditions(api).get("Ready") == "True")
 
     def services(self, name: str) -> list[Object]:
         return self.core_objects(self.namespace, f"services?fieldSelector=metadata.name={name}")
@@ -210,6 +228,9 @@ class EnvoyGateway(Product):
         return manifest(
             f"{GATEWAY_API}/v1", "HTTPRoute", name, spec={"parentRefs": [{"name": "public"}], "rules": rules}
         )
+
+    def route(self, name: str, paths: list[str], added: str) -> Object:
+        return self.operations(name, [*paths, added])
 
     def api(self, name: str, per_minute: int, paths: list[str]) -> list[Object]:
         provider = {

@@ -83,12 +83,12 @@ class Bench:
             if o["kind"] == "API":
                 self.apis.wait(f"{o['metadata']['namespace']}/{o['metadata']['name']}", "ready 1", 600)
 
-    def rest_await(self, service: str) -> float:
-        """Returns the service's CPU time once it has done almost nothing for a second."""
+    def rest_await(self, service: str, rest_s: float = 1) -> float:
+        """Returns the service's CPU time once it has done almost nothing for rest_s."""
         before = -1.0
-        while (now := self.plane.cpu_s(service)) - before > 0.001:
+        while (now := self.plane.cpu_s(service)) - before > 0.001 * rest_s:
             before = now
-            time.sleep(1)
+            time.sleep(rest_s)
         return now
 
     def api_edit(self, ns: str, i: int) -> None:
