@@ -4,6 +4,10 @@
 
 #include "lib/base/arena.h"
 
+enum {
+	CHUNK_BYTES = 32,
+};
+
 /* cJSON's allocation hooks take no context, so the arena of the call in progress stands here. */
 static struct arena *current;
 
@@ -45,4 +49,28 @@ const cJSON **json_sorted(struct arena *a, const cJSON *object, size_t *ret_n)
 	qsort(members, n, sizeof(const cJSON *), by_key);
 	*ret_n = n;
 	return members;
+}
+
+static bool char_is_special(unsigned char c)
+{
+	return c < ' ' || c == '"' || c == '\\';
+}
+
+/* The loop has a fixed length and no exit, so that the compiler vectorizes it. */
+static bool chunk_is_plain(const char *at)
+{
+	unsigned char n_special = 0;
+
+	for (size_t i = 0; i < CHUNK_BYTES; i++)
+		n_special += char_is_special((unsigned char)at[i]);
+	return n_special == 0;
+}
+
+const char *plain_text_skip(const char *at, const char *end)
+{
+	while (end - at >= CHUNK_BYTES && chunk_is_plain(at))
+		at += CHUNK_BYTES;
+	while (at < end && !char_is_special((unsigned char)*at))
+		at++;
+	return at;
 }

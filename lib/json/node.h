@@ -29,6 +29,9 @@ static inline struct json *made(cJSON *node)
 	return (struct json *)node;
 }
 
+/* Returns the first quote, backslash or control character, or else `end`. */
+const char *plain_text_skip(const char *at, const char *end);
+
 /* Before every call of cJSON that allocates: where to. */
 void json_use(struct arena *a);
 

@@ -119,14 +119,6 @@ static const char *escape(const char *at, const char *end)
 	return at + 6;
 }
 
-/* Returns the first quote, backslash or control character, or else `end`. */
-static const char *plain_text_skip(const char *at, const char *end)
-{
-	while (at < end && (unsigned char)*at >= ' ' && *at != '"' && *at != '\\')
-		at++;
-	return at;
-}
-
 /* Where cJSON is not strict: what it takes for white space, for an escape, and for a number, such
  * as "01" and "1.", another reader may see otherwise. NULL, or what is wrong. */
 static const char *laxness(const char *text, size_t n)

@@ -60,6 +60,14 @@ void json_add_quoted(struct str *s, struct span text)
 
 	if (!utf8_ok(text.at, text.n))
 		text = span_of(utf8_repair(s->arena, arena_dupn(s->arena, text.at, text.n)));
+	/* A long text is usually the base64 of a Secret, which needs no escapes. */
+	if (text.n > BLOCK_BYTES &&
+		plain_text_skip(text.at, text.at + text.n) == text.at + text.n) {
+		str_addc(s, '"');
+		str_addn(s, text.at, text.n);
+		str_addc(s, '"');
+		return;
+	}
 	block[n++] = '"';
 	for (size_t i = 0; i < text.n; i++) {
 		const unsigned char c = (unsigned char)text.at[i];

@@ -88,6 +88,26 @@ static void control_characters_are_refused(void **state UNUSED)
 	assert_non_null(parse(a, "\"\\\\u0000\""));
 }
 
+static void a_special_character_is_found_anywhere_in_a_long_text(void **state UNUSED)
+{
+	static const char specials[] = "\"\\\n\x1f";
+	struct err err;
+
+	for (size_t i = 0; i < 600; i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		char *text = arena_printf(a, "%600s", "");
+
+		text[i] = specials[i % 4];
+		const struct json *v = json_string(a, text);
+
+		assert_string_equal(json_canonical(a, v), json_text(a, v));
+		text[i] = '\t';
+		assert_null(json_parse(a, arena_printf(a, "\"%s\"", text), 602, &err));
+		text[i] = '~';
+		assert_string_equal(json_str(json_format(a, "%s", text)), text);
+	}
+}
+
 static void deep_nesting_is_refused(void **state UNUSED)
 {
 	char text[2 * 150 + 1] = "";
@@ -227,6 +247,7 @@ int main(void)
 		cmocka_unit_test(a_duplicate_key_is_found_in_an_object_of_any_size),
 		cmocka_unit_test(control_characters_are_refused),
 		cmocka_unit_test(numbers_that_others_read_otherwise_are_refused),
+		cmocka_unit_test(a_special_character_is_found_anywhere_in_a_long_text),
 		cmocka_unit_test(deep_nesting_is_refused),
 		cmocka_unit_test(integers_are_exact_or_none),
 		cmocka_unit_test(a_path_through_nothing_is_nothing),
