@@ -11,6 +11,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
+#include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/memo.h"
 #include "lib/plan/plan.h"
@@ -94,18 +95,22 @@ static void copy(struct plan *p, const struct inputs *in, const char *security)
 	const bool is_deleted = security_is_deleted(in, security);
 	const struct json *from = world_get(p->world, KIND_SECRET, in->ns,
 		is_deleted ? name : security_policy_name(a, security));
-	const char *text = json_get_str(json_get(from, "data"), SECURITY_POLICY_KEY);
+	const struct json *policy = json_path(from, "data", SECURITY_POLICY_KEY, NULL);
+	const char *closed =
+		is_deleted ? deny_lists_close(a, json_str(policy), SECURITY_DELETED) : NULL;
 
 	if (is_deleted)
-		text = deny_lists_close(a, text, SECURITY_DELETED);
-	if (text)
-		plan_apply_secret(p,
-			json_format(a,
-				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
-				"'data':{'" SECURITY_POLICY_KEY "':%s,%s:%s}}",
-				name, text, CREDENTIALS_VERSION,
-				is_deleted ? CREDENTIALS_CLOSED : credentials_version(in, from)),
-			from);
+		policy = closed ? json_string(a, closed) : NULL;
+	if (!json_is_str(policy))
+		return;
+	struct json *secret = json_format(a,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque'}", name);
+	struct json *data = json_sub(a, secret, "data");
+
+	json_share_str(a, data, SECURITY_POLICY_KEY, policy); /* it may have a megabyte */
+	json_set_str(a, data, CREDENTIALS_VERSION,
+		is_deleted ? CREDENTIALS_CLOSED : credentials_version(in, from));
+	plan_apply_secret(p, secret, from);
 }
 
 void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)

@@ -20,6 +20,7 @@
 #include "lib/json/json.h"
 #include "lib/json/merge.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/memo.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -68,15 +69,18 @@ void volumes_need(const struct inputs *in, struct needs *n)
  * password. */
 static const char *contents_hash(struct arena *a, const struct json *object, const char *salt)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct json *data = json_get(object, "data");
+	const struct json *binary = json_get(object, "binaryData");
+	struct json *contents = json_format(scratch, "[%s]", salt);
 
 	/* Running pods get blocks from the portal itself, so they need no refresh for them. */
 	if (json_get(data, PORTAL_BLOCKS_FILE))
 		data = json_merge_patch(a, data, json_format(a, "{'" PORTAL_BLOCKS_FILE "':null}"));
-	const struct json *contents =
-		json_format(a, "[%s,%j,%j]", salt, data, json_get(object, "binaryData"));
-
-	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
+	/* json_format would print and parse these, and they may have a megabyte. */
+	json_add(contents, data ? json_dup(scratch, data) : json_null(scratch));
+	json_add(contents, binary ? json_dup(scratch, binary) : json_null(scratch));
+	return arena_dupn(a, json_sha256(scratch, contents), HASH_DIGITS);
 }
 
 /* Adds the hash of a mounted object. If the operator owns the object and this reconcile does not
@@ -95,7 +99,9 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 	if (planned)
 		json_set_str(a, hashes, key, contents_hash(a, planned->body, planned->salt));
 	else if (read && !str_eq(meta_label(read->json, LABEL_PART_OF), PART_OF))
-		json_set_str(a, hashes, key, contents_hash(a, read->json, meta_uid(read->json)));
+		json_set_str(a, hashes, key,
+			memo_call(in->world->memo, a, contents_hash, read->json,
+				meta_uid(read->json)));
 	else
 		json_set_str(a, hashes, key, json_get_str(volumes_status(in, "hashes"), key));
 }

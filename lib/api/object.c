@@ -7,7 +7,7 @@
 
 bool ref_eq(struct ref x, struct ref y)
 {
-	return x.kind == y.kind && str_eq(x.ns, y.ns) && str_eq(x.name, y.name);
+	return x.kind == y.kind && str_eq(x.name, y.name) && str_eq(x.ns, y.ns);
 }
 
 char *ref_text(struct arena *a, struct ref r)

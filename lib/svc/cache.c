@@ -113,6 +113,15 @@ static struct json *without_managed_fields(struct arena *a, const struct json *o
 	return copy;
 }
 
+/* Detects most objects that are too large for the cache, without the cost of printing them. */
+static bool data_is_large(const struct json *object)
+{
+	json_foreach (entry, json_get(object, "data"))
+		if (span_of(json_str(entry)).n > OBJECT_CACHE_BYTES)
+			return true;
+	return false;
+}
+
 static struct entry *add(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	struct entry *e = calloc(1, sizeof(*e));
@@ -149,11 +158,11 @@ void object_cache_put(struct object_cache *c, struct arena *a, const struct obje
 	struct entry *e = c ? find(c, a, o->ref) : NULL;
 	char *text;
 
-	if (!c)
-		return;
-	text = o->json ? json_text(own, without_managed_fields(own, o->json)) : NULL;
 	if (e)
 		drop(c, e);
+	if (!c || data_is_large(o->json))
+		return;
+	text = o->json ? json_text(own, without_managed_fields(own, o->json)) : NULL;
 	if (text && strlen(text) > OBJECT_CACHE_BYTES)
 		return;
 	e = add(c, a, o->ref);
