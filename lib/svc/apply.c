@@ -62,8 +62,12 @@ static const struct json *essence(struct arena *a, const struct ref *ref, const 
 
 static const char *hash_of(struct arena *a, const struct json *wanted, const char *salt)
 {
-	if (salt)
-		wanted = json_format(a, "[%s,%j]", salt, wanted);
+	if (salt) {
+		struct json *salted = json_format(a, "[%s]", salt);
+
+		json_add(salted, json_dup(a, wanted));
+		wanted = salted;
+	}
 	return arena_dupn(a, json_sha256(a, wanted), HASH_DIGITS);
 }
 
