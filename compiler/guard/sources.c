@@ -177,12 +177,16 @@ static const char *entry_remedy(
 			advice_keeping_line(
 				a, s->guard, policy_merge(a, s->row, needed, strong->place.at)),
 			lifting_describe(s, strong));
+	const struct json *both = policy_merge(a, s->row, strong->place.at, needed);
+	const struct entry_kind *kind = s->guard->entries;
+
 	return arena_printf(a,
 		"to keep it, repeat it there, or add a last rule with match: \"%s %.200s\" and %s; "
 		"to lift it, remove it here, or write %s in that rule",
-		operation_method(s->op), s->op->template,
-		advice_keeping_line(a, s->guard, policy_merge(a, s->row, strong->place.at, needed)),
-		guard_lifting_line(a, s->row->field));
+		operation_method(s->op), s->op->template, advice_keeping_line(a, s->guard, both),
+		kind->lifted_part ? arena_printf(a, "%s: %s", s->row->field,
+					    entry_lifting_text(a, kind, both))
+				  : guard_lifting_line(a, s->row->field));
 }
 
 /* ---- entries ---- */

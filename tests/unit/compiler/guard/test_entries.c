@@ -112,6 +112,8 @@ static void a_wider_or_overlapping_rule_neither_changes_nor_lifts_an_entry(void 
 		{ RULES(T(ADMIN) X(USER) "{match: /x/*, claims: {roles: [user], amr: [mfa]}}"), .message = "" },
 		{ RULES(X(REQUEST("fromClaims: {X-User: sub}")) T(REQUEST("set: {x_user: root}"))), .message = "\"X-User\" would not apply" },
 		{ RULES(T(REQUEST("fromClaims: {X-User: sub}")) X(REQUEST("set: {X-User: root}"))), .message = "" },
+		/* The line that lifts a ban keeps the allowed ranges. */
+		{ RULES(T("sourceRanges: {allow: [10.0.0.0/8], deny: [10.1.0.0/16]}") U(OFFICE)), .message = "or write sourceRanges: {allow: [\"10.0.0.0/8\"], deny: []} in that rule" },
 		{ RULES(ALL("claims: {}")), "or write claims: {} in that rule", "/x: {get: {x-apim-claims: {roles: [admin]}}}" },
 	};
 
