@@ -222,7 +222,7 @@ ask DELETE "/api/am/store/v1/applications/$gone" -H "Authorization: Bearer $rest
 sold=$(store applications '{"name": "sold"}' | jq -er .applicationId)
 office=$sold subscribe "$api"
 ask POST /auth/password -c "$TMP/admin.jar" -H "Origin: $portal" -d user=admin -d password=test-value-of-no-admin
-ask POST "/api/am/admin/v0.16/applications/$sold/change-owner?owner=group:sales" -b "$TMP/admin.jar" -H "Origin: $portal" -H 'X-Requested-With: test'
+ask POST "/api/am/admin/v0.16/applications/$sold/change-owner?owner=group:sales&keepCredentials=true" -b "$TMP/admin.jar" -H "Origin: $portal" -H 'X-Requested-With: test'
 k get portalapplications --all-namespaces -o json | jq -e '.items[].spec | select(.name == "sold").formerOwner'
 sign_out sam
 
