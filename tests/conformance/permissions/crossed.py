@@ -21,6 +21,7 @@ NOT_PROVOKED = {
     "AUTHORIZATION_FAILED": "an outage of the service",
     "LOST_GUARD": "does not depend on credentials",
     "MCP_ORIGIN": "does not depend on credentials",
+    "UNMETERED_WEBSOCKET": "a limit on cost and no permission, which ratelimits/plans.py provokes",
 }
 
 
