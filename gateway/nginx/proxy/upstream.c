@@ -417,7 +417,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	p->ctx->backend_has_timed_out = has_timed_out;
 	p->ctx->client_was_connected = !client->error && !client->timedout;
 	p->ctx->upload_was_refused =
-		is_inconclusive && !p->ctx->is_grpc && !connection_has_ended(c);
+		c && is_inconclusive && !p->ctx->is_grpc && !connection_has_ended(c);
 	if (p->has_bad_status && (state & NGX_PEER_FAILED))
 		failure_record_status(p->ctx);
 	else if (!p->ctx->failure.detail && (has_failed || response_may_be_cut(p->ctx, c)))
