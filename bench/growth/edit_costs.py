@@ -45,7 +45,7 @@ def consumers_of(security: str, n: int) -> list[Json]:
 
 
 class Pod(http.server.BaseHTTPRequestHandler):
-    """Reports a revision in the place of a gateway's pod."""
+    """Simulates a gateway's pod that reports its revision."""
 
     revision = ""
 

@@ -1,4 +1,4 @@
-/* Who has called an API: the daily counts of its consumers, and the list of all its callers.
+/* Counts the daily calls of each consumer of an API, and lists all of the API's callers.
  *
  * An API can have tens of thousands of consumers, so each has only one number for a day, and they
  * share records. A record is JSON on subject totals.<usage id of the API>.consumers.<shard>.<day>:

@@ -175,7 +175,7 @@ static struct vec alternatives_list(const struct decision *d)
 	return alternatives;
 }
 
-/* Returns whether the refused credential may be an API key in the place of a token. */
+/* Returns whether the refused credential may be an API key that was sent as a token. */
 static bool key_may_be_misplaced(const struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;

@@ -9,9 +9,9 @@ struct decision;
  * verdict may become a wait for the client's budget, because a signature is verified. */
 void misplaced_key_explain(struct decision *d);
 
-/* If a credential is missing, or may be a key in the place of a token, names the places of all that
- * the operation accepts. The place of an API key depends on each API's document, so it can differ
- * between the APIs of one host. */
+/* If a credential is missing, or may be a key that was sent as a token, names the places of all
+ * that the operation accepts. The place of an API key depends on each API's document, so it can
+ * differ between the APIs of one host. */
 void missing_credentials_explain(struct decision *d);
 
 #endif
